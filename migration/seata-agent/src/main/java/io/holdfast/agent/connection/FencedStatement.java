@@ -1,6 +1,7 @@
 package io.holdfast.agent.connection;
 
 import io.holdfast.agent.sql.Tokens;
+import io.holdfast.agent.sql.Upsert;
 import io.holdfast.agent.statement.RowSelection;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -29,14 +30,16 @@ final class FencedStatement {
                 && Scope.INTERNAL.inspect(() -> RowSelection.isGuarded(text, connection, isPostgres));
     }
 
-    /** The count that shows that it has written each row that it names. */
+    /** The count that shows that it has written each row that it names. If none does, a count that no write reaches. */
     int expectedCount() throws SQLException {
         Tokens sql = parts.get(0);
         if (sql.is(0, "insert")) {
-            return sql.skipsDuplicates() ? sql.countValueRows() : 1;
+            return sql.skipsDuplicates() || Upsert.of(sql).isConditional() ? sql.countValueRows() : 1;
         }
-        return sql.contains("in", "(")
-                ? Scope.INTERNAL.inspect(() -> RowSelection.countNamedRows(text, connection, isPostgres))
-                : 1;
+        return sql.is(0, "update", "delete")
+                && (sql.contains("in", "(") || sql.contains("or") || sql.contains("any", "("))
+                        ? Scope.INTERNAL.inspect(() -> RowSelection.countNamedRows(text, connection, isPostgres))
+                                .orElse(Integer.MAX_VALUE)
+                        : 1;
     }
 }

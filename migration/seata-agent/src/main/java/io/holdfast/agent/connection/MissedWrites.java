@@ -69,7 +69,8 @@ final class MissedWrites {
         if (table.isPresent() && !Waiver.OPTIONAL_UPDATES.lists(action) && !Waiver.PARTIAL_FENCE.lists(action)) {
             throw new IllegalStateException(Veto.refuse(phase.describe(action)
                     + " has succeeded, although a write of " + table.get()
-                    + " has failed or changed no row. Check its count, and throw or return false. Send one statement at a time, without IGNORE in an update, and batches only with a driver that counts their rows."
+                    + " has failed or changed no row, or possibly fewer than it names. Check its count, and throw or return false."
+                    + " Write several keys one by one, or as distinct values of a plain IN list. Send one statement at a time, without IGNORE in an update, and batches only with a driver that counts their rows."
                     + " If the write is optional or has a fallback, list " + action + " in "
                     + Waiver.OPTIONAL_UPDATES.property()));
         }

@@ -1,11 +1,13 @@
 package io.holdfast.agent.statement;
 
 import io.holdfast.agent.cache.SqlCache;
+import io.holdfast.agent.sql.Tokens;
 import io.holdfast.agent.table.UniqueKeys;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.regex.Pattern;
 import net.sf.jsqlparser.expression.Expression;
 import net.sf.jsqlparser.schema.Table;
@@ -50,16 +52,26 @@ public final class RowSelection {
         return selection != null && selection.isGuardedBy(UniqueKeys.of(selection.table, connection, isPostgres));
     }
 
-    /** The number of keys in the statement's {@code IN} list, or 1 if it has none. */
-    public static int countNamedRows(String sql, Connection connection, boolean isPostgres) throws SQLException {
+    /** The number of keys in the statement's {@code IN} list, or 1 if it lists none. Empty if it may list keys in another form. */
+    public static OptionalInt countNamedRows(String sql, Connection connection, boolean isPostgres)
+            throws SQLException {
         RowSelection selection = of(sql, isPostgres).orElse(null);
-        return selection == null ? 1 : selection.countNamedRows(UniqueKeys.of(selection.table, connection, isPostgres));
+        return selection == null
+                ? OptionalInt.empty()
+                : selection.countNamedRows(Tokens.split(sql, isPostgres).get(0),
+                        UniqueKeys.of(selection.table, connection, isPostgres));
     }
 
-    int countNamedRows(List<List<String>> uniqueKeys) {
-        return uniqueKeys.stream().anyMatch(this::determines)
-                ? 1
-                : uniqueKeys.stream().mapToInt(condition::countNamedRows).max().orElse(1);
+    OptionalInt countNamedRows(Tokens sql, List<List<String>> uniqueKeys) {
+        if (uniqueKeys.stream().anyMatch(this::determines)) {
+            return OptionalInt.of(1);
+        }
+        boolean hasOtherList = sql.contains("or") || sql.contains("any", "(") || sql.contains(")", "in", "(")
+                || sql.count("in") > 1;
+        int listed = uniqueKeys.stream().mapToInt(condition::countNamedRows).max().orElse(1);
+        return listed == 1 && hasOtherList && uniqueKeys.stream().anyMatch(key -> key.stream().allMatch(sql::mentions))
+                ? OptionalInt.empty()
+                : OptionalInt.of(listed);
     }
 
     boolean isGuardedBy(List<List<String>> uniqueKeys) {

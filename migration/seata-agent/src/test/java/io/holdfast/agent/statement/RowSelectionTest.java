@@ -2,6 +2,7 @@ package io.holdfast.agent.statement;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.agent.sql.Tokens;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -51,10 +52,15 @@ class RowSelectionTest {
             update t set a = 1 where code in (1, 2)                   | 1
             update t set a = 1 where id = ? and state in (1, 2)       | 1
             delete from t where id not in (1, 2)                      | 1
+            delete from t where shop = ? and (a = 1 or a = 2)         | 1
+            delete from t where (id = 1 or id = 2) and a > 0          | -1
+            delete from t where id = any(?) and a > 0                 | -1
+            delete from t where (shop, code) in ((1, 2), (1, 3))      | -1
             """)
     void countsTheKeysOfAList(String sql, int rows) {
         assertThat(RowSelection.of(sql, true).orElseThrow()
-                .countNamedRows(List.of(List.of("id"), List.of("code", "shop"))))
+                .countNamedRows(Tokens.split(sql, true).get(0), List.of(List.of("id"), List.of("code", "shop")))
+                .orElse(-1))
                 .isEqualTo(rows);
     }
 }

@@ -220,7 +220,8 @@ class SeataAgentFenceIT {
                     .hasMessageContaining("a write of allotment has failed or changed no row");
             String fresh = "('" + Database.newId() + "')";
             String pair = "update account set balance = 0 where id in ('" + account.id() + "', 'closed')";
-            for (String partial : List.of(pair, duplicate.replace("values ", "values " + fresh + ", "),
+            for (String partial : List.of(pair, account.update(-1) + " or id = 'closed'",
+                    duplicate.replace("values ", "values " + fresh + ", "),
                     dialect == Dialect.POSTGRESQL
                             ? "insert into allotment (id) values " + fresh + "; " + account.update(-500)
                                     + " and balance >= 500"
@@ -235,7 +236,8 @@ class SeataAgentFenceIT {
             if (dialect == Dialect.POSTGRESQL) {
                 assertThatThrownBy(() -> strict.scenario(strict.begin(), "Fenced.execute",
                         "insert into allotment (id) values ('" + Database.newId() + "')",
-                        "insert into account values ('" + account.id() + "', 0) on conflict (id)"
+                        "insert into account values ('" + Database.newId() + "', 0), ('" + account.id()
+                                + "', 0) on conflict (id)"
                                 + " do update set balance = account.balance - 500 where account.balance >= 500"))
                         .hasMessageContaining("a write of account has failed or changed no row");
             }
