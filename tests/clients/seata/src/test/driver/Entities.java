@@ -382,6 +382,19 @@ final class Entities {
                             batch.add(id);
                         }
                     }));
+            case "lockAfterCommit" -> done(() -> TransactionSynchronizationManager
+                    .registerSynchronization(new TransactionSynchronization() {
+                        @Override
+                        public void afterCommit() {
+                            inTransaction(id, "lockNative add", "");
+                        }
+                    }));
+            case "lockInReadOnly" -> {
+                TransactionTemplate readOnly = new TransactionTemplate(local.getTransactionManager());
+                readOnly.setReadOnly(true);
+                readOnly.setPropagationBehavior(TransactionTemplate.PROPAGATION_REQUIRES_NEW);
+                yield inScope(readOnly, id, "lockNative add", "");
+            }
             case "persistAfterCommit" -> done(() -> TransactionSynchronizationManager
                     .registerSynchronization(new TransactionSynchronization() {
                         @Override

@@ -106,6 +106,12 @@ public final class BoundSessions {
                         && (Boolean) Members.get(Members.get(session, "getActionQueue"), "hasAnyQueuedActions"));
     }
 
+    /** Within a Spring transaction that is read-only or has committed. */
+    static boolean areNeverFlushed() {
+        return havePersistenceContext()
+                && (!Spring.isInWritingTransaction() || !joinedContexts().findAny().isPresent());
+    }
+
     static boolean havePendingChanges() {
         return Spring.isInWritingTransaction() && joinedContexts().anyMatch(BoundSessions::isDirty);
     }

@@ -28,7 +28,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Expires the results that a session has cached before a locking read or the binding of an xid, or only because of a fence or of a Spring scope
+ * Expires the results that a session has cached before an AT write or locking read or the binding of an xid, or only because of a fence or of a Spring scope
  * without a transaction. Simple values are read
  * again. Objects are refused, because the application may have changed them, and a second copy would lose that change.
  */
@@ -61,6 +61,9 @@ final class MyBatisSessionCaches {
                         call -> MyBatisSessionCaches::expireAll),
                 Hook.onSeata("rm.datasource.exec.SelectForUpdateExecutor", "doExecute",
                         call -> MyBatisSessionCaches::expireUnlocked),
+                // A session clears its cache only for its own writes.
+                Hook.onSeata("rm.datasource.exec.AbstractDMLBaseExecutor", "doExecute",
+                        call -> MyBatisSessionCaches::expireAll),
                 Hook.on(named("org.apache.ibatis.executor.BaseExecutor"),
                         named("query").and(takesArguments(6)).or(named("queryCursor")), MyBatisSessionCaches::query));
     }
@@ -129,7 +132,7 @@ final class MyBatisSessionCaches {
     private static IllegalStateException refusal() {
         return new IllegalStateException(
                 Veto.refuse(
-                        "MyBatis would return an object that it has cached before a lock, an xid or a retry, or outside @Transactional."
+                        "MyBatis would return an object that it has cached before a lock, a write, an xid or a retry, or outside @Transactional."
                                 + " Keep the first result, or give the query flushCache=true"));
     }
 }

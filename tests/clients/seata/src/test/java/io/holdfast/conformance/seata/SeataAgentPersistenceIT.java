@@ -402,6 +402,13 @@ class SeataAgentPersistenceIT {
     void myBatisNeverReturnsASecondCopyOfACachedObject() {
         assertThat(commit("addToObject lockMapper lockJdbc addToObject")).isEqualTo("120");
         assertRefused("has cached before", "readObject lockJdbc readObject");
+        assertRefused("has cached before", "addToObject addJdbc addToObject");
+    }
+
+    @Test
+    void entityIsNotLockedInASessionThatWouldDropItsChange() {
+        assertRefused("would drop any change", "lockInReadOnly");
+        assertRefused("would drop any change", "lockAfterCommit");
     }
 
     @Test

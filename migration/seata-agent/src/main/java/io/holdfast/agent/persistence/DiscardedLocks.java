@@ -1,0 +1,35 @@
+package io.holdfast.agent.persistence;
+
+import io.holdfast.agent.hook.Hook;
+import io.holdfast.agent.hook.Seata;
+import io.holdfast.agent.hook.Spring;
+import io.holdfast.agent.protocol.Veto;
+import java.sql.SQLException;
+import java.util.Collections;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Keeps Hibernate from locking an entity in a session that it will not flush, and that would thus drop the change for which it was locked. */
+final class DiscardedLocks {
+
+    private DiscardedLocks() {
+    }
+
+    static List<Hook> hooks() {
+        return Collections.singletonList(
+                Hook.onSeata("rm.datasource.exec.SelectForUpdateExecutor", "doExecute", call -> {
+                    if (Seata.xid() != null && Spring.isInTransaction() && BoundSessions.areNeverFlushed()
+                            && isCalledByHibernate()) {
+                        throw new SQLException(
+                                Veto.refuse("Hibernate locks a row in a read-only transaction or after its commit,"
+                                        + " and would drop any change to that entity. Lock it in a writing transaction"));
+                    }
+                    return null;
+                }));
+    }
+
+    private static boolean isCalledByHibernate() {
+        return Stream.of(new Throwable().getStackTrace())
+                .anyMatch(frame -> frame.getClassName().startsWith("org.hibernate."));
+    }
+}
