@@ -41,7 +41,8 @@ final class MissedWrites {
             // A batch without counts may have missed, too. The count of UPDATE IGNORE includes the rows that it skips.
             if (hasFailed || sql.skipsDuplicates() || RowCounts.fallShortOf(statement.expectedCount(), write)) {
                 boolean mayExist = hasFailed || isUpsert || sql.skipsDuplicates()
-                        || GUARDS.stream().anyMatch(sql::contains) || statement.guardsItsKey();
+                        || GUARDS.stream().anyMatch(sql::contains) || statement.guardsItsKey()
+                        || statement.expectedCount() > 1;
                 (mayExist ? declined : incomplete).add(table);
             } else if (!sql.is(0, "delete")) {
                 duplicated.remove(table);

@@ -409,6 +409,8 @@ class SeataAgentPersistenceIT {
     void entityIsNotLockedInASessionThatWouldDropItsChange() {
         assertRefused("would drop any change", "lockInReadOnly");
         assertRefused("would drop any change", "lockAfterCommit");
+        assertThatThrownBy(() -> shop.scenario(shop.begin(), "Entities.runInScope", account.id(), "lockNative add"))
+                .hasMessageContaining("would drop any change");
     }
 
     @Test
@@ -416,7 +418,8 @@ class SeataAgentPersistenceIT {
         for (String lock : List.of("addToObject", "lockNative")) {
             String xid = shop.begin();
             assertThatThrownBy(() -> shop.scenario(xid, "Entities.runInScope", account.id(),
-                    lock + " addInTransaction " + lock)).hasMessageFindingMatch("has cached before|" + STALE);
+                    lock + " addInTransaction " + lock))
+                    .hasMessageFindingMatch("has cached before|would drop any change");
             shop.rollback(xid);
         }
         String xid = shop.begin();
