@@ -198,11 +198,9 @@ public final class MachineRules {
 
     /** After a write, the engine ends any failure without a compensation as UN. Its recovery then repeats the state that has declined. */
     private void checkDeclines(MachineState task, List<String> statuses) {
-        task.json().path("Status").properties().forEach(rule -> require(
-                !ResultPaths.ofStatus(machine, task.name(), rule.getKey()).filter(ResultPaths::ignoresFailure)
-                        .isPresent(),
-                task, "route " + rule.getKey()
-                        + " to a CompensationTrigger or a Fail state. For a fallback, return a string with the status SU"));
+        ResultPaths.ofEachResult(machine, task).forEach(paths -> require(!paths.ignoresFailure(), task, "route "
+                + paths.describe()
+                + " to a CompensationTrigger or a Fail state. For a fallback, return a string with the status SU"));
         if (!task.compensation().isEmpty()) {
             require(!failsUncompensated(task), task,
                     "a later Fail state would leave its writes. Put a CompensationTrigger before that");

@@ -3,9 +3,11 @@ package io.holdfast.agent.machine;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.holdfast.agent.machine.MachineState.Type;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -23,21 +25,37 @@ final class ResultPaths {
 
     private final MachineDefinition machine;
     private final MachineState task;
-    private final Object result;
+    /** The result, as an expression spells it. */
     private final String literal;
 
-    ResultPaths(MachineDefinition machine, String state, Object result) {
+    private ResultPaths(MachineDefinition machine, MachineState task, String literal) {
         this.machine = machine;
-        task = machine.state(state);
-        this.result = result;
-        literal = result instanceof String ? "'" + result + "'" : String.valueOf(result);
+        this.task = task;
+        this.literal = literal;
     }
 
-    /** For a result that a rule in the state's {@code Status} matches. Empty for a rule without a string or boolean. */
-    static Optional<ResultPaths> ofStatus(MachineDefinition machine, String state, String rule) {
-        String literal = rule.startsWith(ANY_STRING) ? UNNAMED_STRING : rule.replaceFirst(STATUS_PREFIX, "");
-        return Optional.of(literal).filter(text -> text.matches("true|false|'[^']*'")).map(text -> new ResultPaths(
-                machine, state, text.startsWith("'") ? text.replace("'", "") : (Object) Boolean.valueOf(text)));
+    static ResultPaths of(MachineDefinition machine, String state, Object result) {
+        return new ResultPaths(machine, machine.state(state),
+                result instanceof String ? "'" + result + "'" : String.valueOf(result));
+    }
+
+    /** One for each result that the definition can tell from the others. */
+    static Stream<ResultPaths> ofEachResult(MachineDefinition machine, MachineState task) {
+        Set<String> literals = new LinkedHashSet<>(Arrays.asList("true", "false", "null", UNNAMED_STRING));
+        task.json().path("Status").properties().stream().map(Map.Entry::getKey)
+                .filter(rule -> rule.endsWith("'")).forEach(rule -> literals.add(rule.replaceFirst(STATUS_PREFIX, "")));
+        for (String condition : machine.json().path("States").findValuesAsText("Expression")) {
+            for (Matcher term = COMPARISON.matcher(condition); term.find();) {
+                if (task.outputs().contains(term.group("variable"))) {
+                    literals.add(term.group("literal"));
+                }
+            }
+        }
+        return literals.stream().map(literal -> new ResultPaths(machine, task, literal));
+    }
+
+    String describe() {
+        return literal.equals(UNNAMED_STRING) ? "any other string" : "the result " + literal;
     }
 
     boolean canSucceed() {
@@ -46,7 +64,8 @@ final class ResultPaths {
 
     /** Whether the engine can go on as if the state had succeeded, although its status says otherwise. */
     boolean ignoresFailure() {
-        return !status().equals("SU") && laterStates().anyMatch(state -> isEnd(state) || state.declaresWrites());
+        return Arrays.asList("FA", "UN").contains(status())
+                && laterStates().anyMatch(state -> isEnd(state) || state.declaresWrites());
     }
 
     private Stream<MachineState> laterStates() {
@@ -61,7 +80,7 @@ final class ResultPaths {
 
     private boolean matches(String status) {
         return status.startsWith(ANY_STRING)
-                ? result instanceof String
+                ? literal.startsWith("'")
                 : status.replaceFirst(STATUS_PREFIX, "").equals(literal);
     }
 

@@ -95,7 +95,7 @@ final class Review {
             access = Access.FINAL_WRITE;
         }
         return StepDeclaration.ofState(name, state, isStrict() ? access : Access.UNCHECKED, compensated,
-                result -> definition != null && !new ResultPaths(definition, state, result).canSucceed());
+                result -> definition != null && !ResultPaths.of(definition, state, result).canSucceed());
     }
 
     void require(boolean holds, String remedy) {

@@ -31,6 +31,6 @@ class ResultPathsTest {
                   "Credit": {"Type": "ServiceTask"},
                   "Failed": {"Type": "Fail"}}}""".formatted(condition, next, otherwise));
 
-        assertThat(new ResultPaths(machine, "Debit", result).canSucceed()).isEqualTo(succeeds);
+        assertThat(ResultPaths.of(machine, "Debit", result).canSucceed()).isEqualTo(succeeds);
     }
 }

@@ -71,9 +71,10 @@ class SeataMachinesCommandTest {
             /States/Paid   | {"Default": "Refund"}                           | only as a CompensateState
             /States/Paid   | {"Default": null}                               | add a Default
             /States/Paid   | {"Default": "Failed"}                           | Put a CompensationTrigger before
-            /States/Paid   | {"Default": "Done"}                             | route #root == false to
+            /States/Paid   | {"Default": "Done"}                             | route the result false to
             /States/Debit  | {"Catch": [{"Next": "Failed"}]}                 | Put a CompensationTrigger before
-            /States/Debit  | {"Status": {"#root instanceof T(String)": "UN"}, "Next": "Done"} | route #root instanceof
+            /States/Debit  | {"Status": {"#root instanceof T(String)": "UN"}, "Next": "Done"} | route any other string
+            /States/Debit  | {"Status": {"#root == null": "UN"}, "Next": "Done"} | route the result null
             /States/Debit  | {"CompensateState": null, "IsForUpdate": false} | map its declines to SU
             /States/Undo   | {"Next": "Done"}                                | make a Fail state
             /States/Debit  | {"Input": ["$Sequence.key"]}                    | replace the expression
