@@ -633,7 +633,7 @@ class SeataAgentFenceIT {
     @Test
     void taskCannotWriteEvenWithTheXid() throws Exception {
         for (String mode : List.of("AT", "TCC")) {
-            assertRefused("a fenced method has handed it", "Fenced.inBoundTask", mode, account.update(5));
+            assertRefused("or a state has handed it", "Fenced.inBoundTask", mode, account.update(5));
         }
     }
 
@@ -648,7 +648,7 @@ class SeataAgentFenceIT {
                 ? "language sql as $$ %s returning 1 $$"
                 : "modifies sql data begin %s; return 1; end").formatted(account.update(5)));
         assertRefused("suspends its global transaction", "Fenced.onConnection", "suspend", "select top_up()", "resume");
-        assertRefused("a fenced method has handed it", "Fenced.inBoundTask", "TCC", "select top_up()");
+        assertRefused("or a state has handed it", "Fenced.inBoundTask", "TCC", "select top_up()");
         assertRefused("has changed no row", "Fenced.reserving", "select top_up()",
                 account.update(-500) + " and balance >= 500");
         commit("Fenced.reserving", "select top_up()");
