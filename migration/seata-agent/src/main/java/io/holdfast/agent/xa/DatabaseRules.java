@@ -33,11 +33,6 @@ interface DatabaseRules {
         return false;
     }
 
-    /** Whether a branch could be prepared after this failure of a statement, with only a part of its work. */
-    default boolean mayLoseWorkBy(Throwable failure) {
-        return false;
-    }
-
     default boolean hasIrreversibleWrites() {
         return false;
     }

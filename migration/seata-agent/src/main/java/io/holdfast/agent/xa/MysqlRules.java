@@ -1,6 +1,5 @@
 package io.holdfast.agent.xa;
 
-import io.holdfast.agent.sql.AbortingErrors;
 import io.holdfast.agent.sql.Effect;
 import io.holdfast.agent.sql.Tokens;
 import io.holdfast.agent.sql.Views;
@@ -8,10 +7,8 @@ import io.holdfast.agent.table.StorageEngines;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.SQLTimeoutException;
 import java.sql.SQLWarning;
 import java.sql.Statement;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -22,8 +19,6 @@ final class MysqlRules implements DatabaseRules {
 
     private static final int NO_SAVEPOINTS = 1178;
     private static final int INCOMPLETE_ROLLBACK = 1196;
-    /** A killed statement, and the statement timeouts of MariaDB and MySQL. */
-    private static final List<Integer> INTERRUPTIONS = Arrays.asList(1317, 1969, 3024);
     /** One entry for each data source. */
     private static final Map<String, Boolean> DETACHES = new ConcurrentHashMap<>();
 
@@ -63,12 +58,6 @@ final class MysqlRules implements DatabaseRules {
         if (connection.getTransactionIsolation() == Connection.TRANSACTION_SERIALIZABLE) {
             throw new SQLException("the locks of SERIALIZABLE can end before the global commit. Use FOR UPDATE");
         }
-    }
-
-    @Override
-    public boolean mayLoseWorkBy(Throwable failure) {
-        return AbortingErrors.include(failure) || failure instanceof SQLTimeoutException
-                || failure instanceof SQLException && INTERRUPTIONS.contains(((SQLException) failure).getErrorCode());
     }
 
     /** The client decides by the version number, and so mistakes MariaDB for a recent MySQL. */

@@ -4,6 +4,7 @@ import io.holdfast.agent.connection.XaListeners;
 import io.holdfast.agent.hook.Seata;
 import io.holdfast.agent.protocol.Veto;
 import io.holdfast.agent.setting.Waiver;
+import java.sql.BatchUpdateException;
 import java.sql.SQLException;
 import java.util.concurrent.locks.ReentrantLock;
 import javax.transaction.xa.XAException;
@@ -82,12 +83,17 @@ final class Session {
         } catch (Throwable e) {
             if (isAutoCommit) {
                 e.addSuppressed(fail("an auto-commit statement has failed, which rolls back its XA branch"));
-            } else if (lease.rules.mayLoseWorkBy(e)) {
+            } else if (e instanceof SQLException && !isRejectedRow((SQLException) e)) {
                 e.addSuppressed(fail(
-                        "a batch, a timeout or a deadlock has left a part of an XA branch undone. Repeat the whole transaction"));
+                        "a failed statement has left a part of an XA branch undone. Repeat the whole transaction"));
             }
             throw e;
         }
+    }
+
+    /** An application can expect a duplicate. MariaDB, and pgjdbc with {@code autosave}, would also prepare the branch after any other error. */
+    private static boolean isRejectedRow(SQLException failure) {
+        return !(failure instanceof BatchUpdateException) && String.valueOf(failure.getSQLState()).startsWith("23");
     }
 
     void commit() throws SQLException {

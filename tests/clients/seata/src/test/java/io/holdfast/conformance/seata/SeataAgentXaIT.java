@@ -241,11 +241,7 @@ class SeataAgentXaIT {
     @Test
     void caughtErrorLosesNoWrite() throws Exception {
         run("open", "begin", add, "select missing from account", "commit", "close");
-        if (dialect == Dialect.POSTGRESQL) {
-            assertVetoed("could not be prepared");
-        } else {
-            assertCommits(101);
-        }
+        assertVetoed("has left a part of an XA branch undone");
     }
 
     @Test
@@ -405,7 +401,7 @@ class SeataAgentXaIT {
                 "create or replace function xa_take() returns int language sql as $$ " + add + " returning 1 $$");
         assertThat(run("open", "setReadOnly", "begin", "select xa_take()", "commit", "close"))
                 .contains("read-only transaction");
-        assertVetoed("could not be prepared");
+        assertVetoed("has left a part of an XA branch undone");
     }
 
     @ParameterizedTest
