@@ -169,10 +169,10 @@ class SeataAgentStatementsIT {
 
     @ParameterizedTest
     @CsvSource({"5, 55", "50, 60"})
-    void guardedUpdateCanReturnItsRows(int amount, String sum) throws Exception {
+    void guardedUpdateCanReturnItsRows(String amount, String sum) throws Exception {
         assumeTrue(dialect == Dialect.POSTGRESQL, "MariaDB has no UPDATE ... RETURNING");
         acceptedStatementIsUndone(
-                "update purse set amount = amount - %d where id = ? and amount >= %<d returning amount"
+                "update purse set amount = amount - %s where id = ? and amount >= %<s returning amount"
                         .formatted(amount),
                 "1=901 run", sum);
     }
