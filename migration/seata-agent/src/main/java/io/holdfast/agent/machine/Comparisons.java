@@ -14,13 +14,13 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** The literals with which a definition compares its values. A value of another type equals none of them. */
+/** The types of the literals with which a definition compares its values. A value of another type equals none of them. */
 final class Comparisons {
 
     private static final Pattern COMPARISON = Pattern.compile("(?:#root|\\['?(\\w+)'?]) *[=!]= *(true|false|'[^']*')");
 
-    private final Map<String, Set<Object>> ofVariables = new HashMap<>();
-    private final Map<String, Set<Object>> ofResults = new HashMap<>();
+    private final Map<String, Set<Class<?>>> ofVariables = new HashMap<>();
+    private final Map<String, Set<Class<?>>> ofResults = new HashMap<>();
     private final Map<String, List<String>> resultVariables = new HashMap<>();
 
     Comparisons(Collection<MachineState> states) {
@@ -36,14 +36,12 @@ final class Comparisons {
         }
     }
 
-    private static void collect(String expression, Map<String, Set<Object>> literals,
+    private static void collect(String expression, Map<String, Set<Class<?>>> types,
             Function<Matcher, String> subject) {
         Matcher match = COMPARISON.matcher(expression);
         while (match.find()) {
-            literals.computeIfAbsent(subject.apply(match), name -> new HashSet<>())
-                    .add(match.group(2).startsWith("'")
-                            ? match.group(2).replace("'", "")
-                            : Boolean.valueOf(match.group(2)));
+            types.computeIfAbsent(subject.apply(match), name -> new HashSet<>())
+                    .add(match.group(2).startsWith("'") ? String.class : Boolean.class);
         }
     }
 
@@ -57,9 +55,8 @@ final class Comparisons {
                         .allMatch(name -> fitsVariable(name, result));
     }
 
-    private static boolean fits(@Nullable Set<Object> literals, Object value) {
+    private static boolean fits(@Nullable Set<Class<?>> types, Object value) {
         boolean spellsBoolean = value.equals("true") || value.equals("false");
-        return literals == null || literals.stream().anyMatch(literal -> literal.getClass() == value.getClass())
-                && !(spellsBoolean && literals.stream().anyMatch(Boolean.class::isInstance));
+        return types == null || types.contains(value.getClass()) && !(spellsBoolean && types.contains(Boolean.class));
     }
 }

@@ -20,7 +20,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** What the rules say about a definition that the engine has loaded. Thread-safe. */
+/** What the rules say about a definition that the engine has loaded. Immutable. */
 final class Review {
 
     private static final Map<Object, Review> REVIEWS = Collections.synchronizedMap(new WeakHashMap<>());
