@@ -90,7 +90,7 @@ final class FencedChanges {
         }
         // A refusal would repeat the requests that are the work of this phase 2.
         boolean hasCalled = phase.isSecond() && !phase.isOfSaga()
-                && StepCalls.current().filter(StepCalls::hasEffect).isPresent();
+                && StepCalls.current().filter(calls -> calls.outcome().hasEffect()).isPresent();
         if (hasChangedRows || (hasRunRoutine || hasCalled) && !hasMissedRows) {
             Optional.ofNullable(confirm).ifPresent(EmptyConfirms::noteWrite);
         } else if (expectsReservation() && (hasMissedRows || !Waiver.PARTIAL_FENCE.lists(name))) {

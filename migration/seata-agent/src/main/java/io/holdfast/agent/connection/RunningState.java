@@ -49,7 +49,7 @@ public final class RunningState {
 
     /** For a method that has returned. Names the mistake, if that result contradicts its calls of the Saga fence. */
     public Optional<String> objectionTo(@Nullable Object result) {
-        return stepCalls.objectionTo(result);
+        return stepCalls.outcome().objectionTo(result);
     }
 
     StepCalls stepCalls() {

@@ -2,7 +2,6 @@ package io.holdfast.agent.connection;
 
 import io.holdfast.agent.connection.StepDeclaration.Access;
 import io.holdfast.agent.connection.StepDeclaration.Direction;
-import io.holdfast.agent.connection.StepDeclaration.Site;
 import io.holdfast.agent.handoff.OutboundStep;
 import io.holdfast.agent.handoff.StepReport;
 import io.holdfast.agent.hook.Call;
@@ -14,10 +13,8 @@ import io.holdfast.agent.sql.Database;
 import io.holdfast.agent.sql.Effect;
 import io.holdfast.agent.sql.Tokens;
 import java.sql.SQLException;
-import java.util.HashSet;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -36,22 +33,9 @@ public final class StepCalls {
     private final @Nullable String callingAttempt;
     private final @Nullable Runnable stopFollowingTasks;
     private final OutboundStep outbound;
-    /** Those whose fence it has called. */
-    private final Set<String> databases = new HashSet<>();
-    private final Set<String> completed = new HashSet<>();
-    /** The keys that it has run with success. */
-    private final Set<String> inEffect = new HashSet<>();
-    private final Set<String> compensated = new HashSet<>();
-    /** For its {@link StepReport}, like the next. */
-    private final Set<String> reportedFences = new HashSet<>();
-    private final Set<String> reportedKeys = new HashSet<>();
-    /** The calls that have thrown, and have not been repeated with success. */
-    private final Set<String> failed = new HashSet<>();
+    private final StepOutcome outcome;
     private final EarlyReads earlyReads = new EarlyReads();
     private int depth;
-    /** Whether the last call has been declined. */
-    private boolean isDeclined;
-    private boolean hasRequiredDecline;
 
     private StepCalls(StepDeclaration declared, @Nullable String xid, Supplier<Object> branch,
             @Nullable String callingAttempt) {
@@ -61,6 +45,7 @@ public final class StepCalls {
         outbound = OutboundStep.begin(xid == null || declared.access == Access.UNCHECKED
                 ? null
                 : attempt -> new CallingStep(xid, String.valueOf(branch.get()), declared, attempt).format());
+        outcome = new StepOutcome(declared, keys, outbound);
         stopFollowingTasks = xid != null && (declared.needsFence() || declared.access == Access.READ)
                 ? outbound.restrictTasks(xid)
                 : null;
@@ -135,9 +120,9 @@ public final class StepCalls {
         boolean runs = call.name().equals("run");
         String database = databaseOf(call.target()) + " ";
         String key = database + call.arguments()[0] + " " + call.arguments()[1];
-        String identity = call.name() + " " + key;
-        boolean beginsRequest = databases.add(database) && runs && declared.needsFence() && callingAttempt != null;
-        if (completed.contains(identity) || runs && !keys.claim(key)
+        boolean beginsRequest = outcome.addDatabase(database) && runs && declared.needsFence()
+                && callingAttempt != null;
+        if (outcome.hasCompleted(call, key) || runs && !keys.claim(key)
                 || beginsRequest && !StepKeys.claimForRequest(Objects.requireNonNull(callingAttempt), key)) {
             throw new IllegalStateException(Veto.refuse("the step '" + call.arguments()[1]
                     + "' is passed to the Saga fence twice, which would skip the second call."
@@ -158,23 +143,7 @@ public final class StepCalls {
         depth++;
         return () -> {
             depth--;
-            Optional<FenceCall> names = location.get().map(found -> new FenceCall(call, found));
-            names.ifPresent(named -> reportedFences.add(named.fence));
-            if (call.failure() != null) {
-                failed.add(identity);
-                return;
-            }
-            failed.remove(identity);
-            completed.add(identity);
-            isDeclined = Objects.equals(call.result(), false);
-            hasRequiredDecline |= isDeclined && !Waiver.OPTIONAL_STEPS.lists((String) call.argument(1));
-            if (!runs) {
-                compensated.add(key);
-            } else if (!isDeclined) {
-                inEffect.add(key);
-                keys.ownEffects().addKey(key);
-            }
-            names.filter(named -> !isDeclined).ifPresent(named -> reportedKeys.add(named.key));
+            outcome.record(call, key, location.get().map(found -> new FenceCall(call, found)));
         };
     }
 
@@ -205,107 +174,27 @@ public final class StepCalls {
 
     /** For an action or compensation that has reported a success. */
     public void requireConsistentSuccess() {
-        objectionTo(true).ifPresent(mistake -> {
+        outcome.objectionTo(true).ifPresent(mistake -> {
             throw new IllegalStateException(Veto.refuse(declared.description + " is refused: " + mistake));
         });
     }
 
-    /** For a method that has returned. Names the mistake, if that result contradicts its calls of the fence. */
-    Optional<String> objectionTo(@Nullable Object result) {
-        // The caller of a service can take false for a decline, and continue with a fallback.
-        if (Objects.equals(result, false) && declared.site == Site.LOCAL
-                && (declared.access != Access.FINAL_WRITE || declared.compensation != null)) {
-            return Optional.empty();
-        }
-        if (!failed.isEmpty()) {
-            return Optional.of("it has caught an exception of the Saga fence. Let that propagate");
-        }
-        boolean canSucceed = result == null || result.equals(true)
-                || !result.equals(false) && declared.access != Access.UNCHECKED && !declared.isFailure.test(result);
-        // A service reports its decline, so that the result of its caller is checked instead.
-        boolean decides = canSucceed && declared.site == Site.LOCAL;
-        if (hasRequiredDecline && (!inEffect.isEmpty() && !isDeclined || decides)) {
-            return Optional.of(ignoredDecline("it"));
-        }
-        if (decides && outbound.hasDeclinedCall() && !Waiver.OPTIONAL_STEPS.lists(declared.name)) {
-            return Optional.of(ignoredDecline(declared.name));
-        }
-        // No compensation follows, so this counts as a failure without effects.
-        boolean isFinalFailure = !canSucceed && declared.access == Access.FINAL_WRITE;
-        boolean reportsDecline = declared.site == Site.REMOTE
-                ? Objects.equals(result, false)
-                : declared.needsFence() && (isFinalFailure || DeclineResults.contradicts(declared.name, result,
-                        hasEffect(), hasDecline()));
-        if (hasEffect() && (hasDecline() || reportsDecline)) {
-            return Optional.of("it declines, but one of its steps or requests would stay in effect."
-                    + " Do all its work in one call of the Saga fence, or throw for a compensation");
-        }
-        if (completed.isEmpty() && declared.needsFence() && declared.site == Site.LOCAL
-                && !(declared.hasRemoteFence() && outbound.hasWritingCalls())) {
-            return Optional.of(
-                    "it has returned without calling the Saga fence, so its result can ignore an earlier or a late attempt."
-                            + " Decide within the fence. If it calls a service that has the fence, always send that request, and list "
-                            + declared.name + " in " + Waiver.REMOTE_FENCE.property());
-        }
-        Optional<String> failedCall = declared.access != Access.READ && (canSucceed || declared.site == Site.REMOTE
-                || isFinalFailure && (declared.needsFence() || outbound.destinationsInDoubt().findAny().isPresent()))
-                        ? outbound.objectionToSuccess()
-                        : Optional.empty();
-        if (failedCall.isPresent()) {
-            return failedCall;
-        }
-        if (declared.hasRemoteFence() && outbound.hasUncheckedReceiver()) {
-            return Optional.of("a response lacks the header " + StepReport.HEADER
-                    + ", so nothing has checked the fence of its service."
-                    + " Add the agent to that service, and let proxies pass the header. If it has a fence of its own, list "
-                    + declared.name + " in " + Waiver.NO_FENCE.property());
-        }
-        return objectionToOmission();
+    StepOutcome outcome() {
+        return outcome;
     }
 
-    private Optional<String> objectionToOmission() {
-        Compensation compensation = declared.compensation;
-        return compensation == null
-                ? keys.ownEffects().objectionToRetry(declared, inEffect, outbound)
-                : keys.effectsUndoneBy(compensation).objectionToCompensation(declared, compensation.step, compensated,
-                        databases, outbound);
+    /** Whether it has declined, and is known to have no effect. */
+    boolean isFinalDecline() {
+        return depth == 0 && outcome.isOnlyDecline();
     }
 
     /** @param application the digest of the application id, or empty */
     StepReport report(String application) {
-        Set<String> allKeys = new HashSet<>(reportedKeys);
-        outbound.reportedKeys().forEach(allKeys::add);
-        return new StepReport(isFinalDecline(), application, reportedFences, allKeys);
+        return outcome.report(isFinalDecline(), application);
     }
 
     /** Whether a service that it calls must not report a failure by its result. Its own fence can decline a step, but not a phase 2. */
     boolean expectsSuccess() {
         return declared.needsFence() || declared.access == Access.PHASE_TWO && !Waiver.REJECTED_CALLS.isSet();
-    }
-
-    private static String ignoredDecline(String listed) {
-        return "the Saga fence has declined its step, but the Saga could succeed. Throw, or return false or a string that leads to a Fail state."
-                + " If the step is optional or has a fallback, list " + listed + " in "
-                + Waiver.OPTIONAL_STEPS.property();
-    }
-
-    private boolean hasDecline() {
-        return isDeclined || outbound.hasDeclinedCall();
-    }
-
-    boolean hasEffect() {
-        return !inEffect.isEmpty() || declared.access != Access.READ && outbound.hasAcceptedCall();
-    }
-
-    /** Whether it has declined, and is known to have no effect. */
-    boolean isFinalDecline() {
-        return hasDecline() && !hasEffect() && failed.isEmpty() && depth == 0
-                && !outbound.objectionToSuccess().isPresent();
-    }
-
-    /** Whether it must be idempotent, but has neither called the fence nor left that to another service. */
-    boolean hasSkippedFence() {
-        return declared.needsFence() && declared.access != Access.PHASE_TWO && completed.isEmpty()
-                && !outbound.hasWritingCalls();
     }
 }

@@ -12,6 +12,9 @@ import java.util.stream.Collectors;
 /** What the attempts of one step in this process may have left in effect. Its retry and its compensation must reach all of it. Thread-safe. */
 final class StepEffects {
 
+    /** Of each set. Phase 2 is retried without limit, and each attempt can use another path or key. Only the first ones are compared. */
+    static final int CAPACITY = 1_000;
+
     /** Those that it has run itself, each after its database. */
     private final Set<String> ownKeys = ConcurrentHashMap.newKeySet();
     private final Set<String> reportedKeys = ConcurrentHashMap.newKeySet();
@@ -19,13 +22,19 @@ final class StepEffects {
     private final Set<Destination> inDoubt = ConcurrentHashMap.newKeySet();
 
     void addKey(String key) {
-        ownKeys.add(key);
+        add(ownKeys, key);
     }
 
     void addCalls(OutboundStep attempt) {
-        attempt.reportedKeys().forEach(reportedKeys::add);
-        attempt.operationsThatMayHaveEffect().forEach(operations::add);
-        attempt.destinationsInDoubt().forEach(inDoubt::add);
+        attempt.reportedKeys().forEach(key -> add(reportedKeys, key));
+        attempt.operationsThatMayHaveEffect().forEach(operation -> add(operations, operation));
+        attempt.destinationsInDoubt().forEach(destination -> add(inDoubt, destination));
+    }
+
+    private static <T> void add(Set<T> set, T element) {
+        if (set.size() < CAPACITY) {
+            set.add(element);
+        }
     }
 
     /** @param keys those that the attempt has run itself, with success */

@@ -205,7 +205,7 @@ final class StepRequests {
             return Optional.of("it returns " + FailureResults.describe(result)
                     + ", which its caller can take for a success. Throw, or decline within the Saga fence");
         }
-        if (!isLookup() && state.stepCalls().hasSkippedFence()) {
+        if (!isLookup() && state.stepCalls().outcome().hasSkippedFence()) {
             return Optional.of(
                     "it responds without calling the Saga fence, so its result can ignore an earlier or a late attempt."
                             + " Decide within the fence. Send a query by GET, or from a state that only reads."
