@@ -200,8 +200,7 @@ public final class MachineRules {
         ResultPaths.ofEachResult(machine, task).forEach(paths -> require(!paths.ignoresFailure(), task, "route "
                 + paths.describe()
                 + " to a CompensationTrigger or a Fail state. For a fallback, return a string with the status SU"));
-        boolean followsFinalWrite = machine.states().values().stream()
-                .anyMatch(other -> other.writesFinally() && machine.after(other).contains(task.name()));
+        boolean followsFinalWrite = follows(task, MachineState::writesFinally);
         require(task.handlers().isEmpty() || !task.writesFinally() && !followsFinalWrite, task,
                 "remove its Catch, because a recovery repeats it even after a Fail state");
         if (!task.compensation().isEmpty()) {
@@ -210,7 +209,15 @@ public final class MachineRules {
         } else if (!task.declaresWrites()) {
             require(!statuses.contains("UN") && !(followsFinalWrite && statuses.contains("FA")), task,
                     "map its declines to SU and choose by its result, or a recovery would repeat it until it approves");
+        } else {
+            require(statuses.stream().allMatch("SU"::equals) || !follows(task, MachineState::declaresWrites), task,
+                    "after its decline, the Saga could neither continue nor compensate an earlier write. Add a CompensateState, or make it the first write");
         }
+    }
+
+    private boolean follows(MachineState task, Predicate<MachineState> earlier) {
+        return machine.states().values().stream().filter(earlier)
+                .anyMatch(other -> machine.after(other).contains(task.name()));
     }
 
     private boolean failsUncompensated(MachineState task) {

@@ -144,6 +144,17 @@ class SeataMachinesCommandTest {
                 .output()).contains("Risk: map its declines to SU");
     }
 
+    @Test
+    void onlyTheFirstWriteMayDeclineWithoutACompensation() throws IOException {
+        assertThat(
+                check("""
+                        {"Name": "pay", "RecoverStrategy": "Forward", "StartState": "Debit", "States": {
+                          "Debit": {"Type": "ServiceTask", "IsForUpdate": true, "Status": {"#root == false": "FA"}, "Next": "Ship"},
+                          "Ship": {"Type": "ServiceTask", "IsForUpdate": true, "Status": {"#root == false": "FA"}}}}""")
+                        .output())
+                .contains("Ship: after its decline").doesNotContain("Debit: after its decline");
+    }
+
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             "IsForUpdate": true        | Debit: remove its Catch
