@@ -42,6 +42,7 @@ import org.springframework.transaction.support.SimpleTransactionStatus;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
+import org.springframework.util.ClassUtils;
 
 /** Scenarios for state machines under the agent, and the service of their states. */
 public final class Machines {
@@ -67,8 +68,11 @@ public final class Machines {
         private int hidden;
     }
 
+    private static final class Declined extends RuntimeException {}
+
     /** Takes the kind of engine, and the files of its definitions. */
-    static Object deploy(ApplicationContext beans, String... arguments) {
+    static Object deploy(ApplicationContext beans, String... arguments) throws ReflectiveOperationException {
+        allowOwnClasses();
         boolean isCompatible = arguments[0].equals("io.seata");
         BeanDefinitionBuilder config = arguments[0].equals("memory")
                 ? BeanDefinitionBuilder.genericBeanDefinition(DefaultStateMachineConfig.class)
@@ -91,6 +95,16 @@ public final class Machines {
             new StateMachineEngineHolder().setStateMachineEngine(engine());
         }
         return "";
+    }
+
+    /** As the starter does for {@code seata.json.allowlist}, since 2.7. */
+    private static void allowOwnClasses() throws ReflectiveOperationException {
+        String name = "org.apache.seata.common.json.JsonAllowlistManager";
+        if (ClassUtils.isPresent(name, null)) {
+            Class<?> allowlist = Class.forName(name);
+            allowlist.getMethod("loadUserAllowlist", String.class)
+                    .invoke(allowlist.getMethod("getInstance").invoke(null), "driver.");
+        }
     }
 
     private static BeanDefinitionBuilder bean(Class<?> type, boolean isCompatible) {
@@ -288,6 +302,11 @@ public final class Machines {
         // It refers to this service.
         throw new IllegalStateException("planned failure") {
         };
+    }
+
+    public boolean decline(String order, Item item) {
+        pay(order, item);
+        throw new Declined();
     }
 
     public boolean verbose(String order, Item item) {

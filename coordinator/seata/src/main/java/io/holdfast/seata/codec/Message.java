@@ -15,6 +15,9 @@ public sealed interface Message {
             implements
                 Message {}
 
+    /** Since 2.7, a resource manager withdraws a data source that it has closed, or all resources before it stops. It reads no response. */
+    record Withdrawal(List<String> resourceIds) implements Message {}
+
     /**
      * One request about a transaction.
      *

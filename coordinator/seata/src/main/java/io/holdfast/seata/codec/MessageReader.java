@@ -36,17 +36,18 @@ public final class MessageReader {
         }
         return switch (type) {
             case REGISTER_TM, REGISTER_RM -> registration(type, in);
+            case UNREGISTER_RM -> new Message.Withdrawal(registration(type, in).resourceIds());
             case MERGED -> merged(in);
             default -> new Message.Single(request(type, in), body);
         };
     }
 
-    private static Message registration(MessageType type, FieldReader in) {
+    private static Message.Registration registration(MessageType type, FieldReader in) {
         String version = in.text16();
         String application = in.text16();
         String group = in.text16();
         boolean hasAgent = in.text16().lines().anyMatch("holdfast-agent=1"::equals);
-        String resources = type == MessageType.REGISTER_RM ? in.text32() : "";
+        String resources = type == MessageType.REGISTER_TM ? "" : in.text32();
         return new Message.Registration(type, version, application, group, hasAgent,
                 resources.isEmpty() ? List.of() : List.of(resources.split(",", -1)));
     }
@@ -79,7 +80,7 @@ public final class MessageReader {
             case BRANCH_REGISTER, LOCK_QUERY -> new Request.OfResource(type, in.text16(), in.constant(BRANCH_TYPES),
                     in.text16(), in.text32(), in.bytes32());
             case BRANCH_REPORT -> branchReport(in);
-            case BRANCH_COMMIT, BRANCH_ROLLBACK, UNDO_LOG_DELETE, MERGED, REGISTER_TM, REGISTER_RM ->
+            case BRANCH_COMMIT, BRANCH_ROLLBACK, UNDO_LOG_DELETE, MERGED, REGISTER_TM, REGISTER_RM, UNREGISTER_RM ->
                 throw new ProtocolException("a client cannot send " + type + " here");
         };
     }

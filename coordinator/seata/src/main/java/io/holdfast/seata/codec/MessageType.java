@@ -17,6 +17,7 @@ public enum MessageType {
     MERGED(59),
     REGISTER_TM(101),
     REGISTER_RM(103),
+    UNREGISTER_RM(105),
     UNDO_LOG_DELETE(111);
 
     private static final MessageType[] ALL = values();

@@ -25,6 +25,7 @@ public record Client(int version, boolean isJava, String application, String gro
     public static final int VERSION_2_0 = 200;
     public static final int VERSION_2_3 = 203;
     public static final int VERSION_2_6 = 206;
+    public static final int VERSION_2_7 = 207;
     private static final int GO_RESOURCE_MANAGER_VERSION = 105;
     private static final Pattern VERSION = Pattern.compile("(\\d{1,3})\\.(\\d{1,2})\\b.*");
     private static final int MAX_NAME_CHARS = 256;

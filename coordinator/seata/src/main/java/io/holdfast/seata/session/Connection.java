@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -157,6 +158,7 @@ public final class Connection extends SimpleChannelInboundHandler<Frame> {
     private void receive(Frame frame) {
         switch (MessageReader.read(frame.body())) {
             case Message.Registration registration -> register(frame, registration);
+            case Message.Withdrawal withdrawal -> withdraw(withdrawal.resourceIds());
             case Message.Single single -> {
                 if (!isTransactionManager) {
                     identify(client.afterUnmergedRequestOfResourceManager());
@@ -183,6 +185,12 @@ public final class Connection extends SimpleChannelInboundHandler<Frame> {
             write(new Frame(Frame.Kind.RESPONSE, frame.id(),
                     Messages.registered(registration.type(), handler.coordinatorId())));
         }
+    }
+
+    /** Other instances then complete their branches. A branch names an id whole, although it contains the separator. */
+    private void withdraw(List<String> ids) {
+        Stream.concat(ids.stream(), Stream.of(String.join(",", ids))).map(ResourceIds::withoutCredentials)
+                .forEach(resources::remove);
     }
 
     private void hazardDetected(Hazard hazard) {

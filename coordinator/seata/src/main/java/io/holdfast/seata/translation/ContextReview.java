@@ -12,7 +12,9 @@ record ContextReview(TranslationOptions options, Incident.Recorder incidents) {
     private static final int PARAMETER_DEPTH = 2;
     /** More can be a time that has lost its microseconds, or too precise for a double. */
     private static final int MAX_DIGITS = 11;
-    private static final Pattern START_TIME = Pattern.compile("\"action-start-time\":\\d++");
+    /** Since 2.7, Jackson adds its type. */
+    private static final Pattern START_TIME = Pattern
+            .compile("\"action-start-time\":(?:\\[\"java\\.lang\\.Long\",)?\\d++");
     /** Gson writes a time without its milliseconds. */
     private static final Pattern FORMATTED_TIME = Pattern.compile(":\\d\\d:\\d\\d\\h[AP]M\"");
 

@@ -45,13 +45,18 @@ final class MachineRequests {
 
     /** @throws IllegalArgumentException if the client may not begin a state machine */
     static void requireAccepted(Client client, TranslationOptions options) {
-        Risk risk = client.version() < Client.VERSION_1_5 && options.accepts(Risk.STATE_MACHINES)
-                ? Risk.LEGACY_STATE_MACHINES
-                : Risk.STATE_MACHINES;
+        Risk risk = options.accepts(Risk.STATE_MACHINES) ? riskOfVersion(client) : Risk.STATE_MACHINES;
         if (!client.hasAgent() && !options.accepts(risk)) {
             throw new IllegalArgumentException("start this client with Holdfast's agent. See the risk " + risk.key()
                     + " of the server's seata.acceptedRisks");
         }
+    }
+
+    private static Risk riskOfVersion(Client client) {
+        if (client.version() < Client.VERSION_1_5) {
+            return Risk.LEGACY_STATE_MACHINES;
+        }
+        return client.version() >= Client.VERSION_2_7 ? Risk.SHARED_EXPRESSIONS : Risk.STATE_MACHINES;
     }
 
     static KindTerms terms(Client client, long timeoutMillis) {

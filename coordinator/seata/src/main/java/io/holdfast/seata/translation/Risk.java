@@ -100,6 +100,8 @@ public enum Risk {
     STATE_MACHINES,
     /** Before 1.5, an asynchronous start leaves its thread in Saga mode, where later transactions register no branches. */
     LEGACY_STATE_MACHINES,
+    /** Since 2.7, concurrent instances of a state machine can receive each other's variables. */
+    SHARED_EXPRESSIONS,
     /** On request, a client compensates a state machine that has succeeded, and continues one that is partly compensated. */
     STATE_MACHINE_TIMEOUTS,
     /** The recovery of a state machine can use outdated variables, skip states, and forget the effect of an earlier attempt. */

@@ -26,4 +26,17 @@ class ContextReviewTest {
 
         assertThat(ContextReview.mayBeLossy(context.getBytes(UTF_8))).isEqualTo(expected);
     }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            "A"                  | false
+            ["java.lang.Long",7] | true
+            """)
+    void typeOfTheStartTimeIsNoStructure(String value, boolean expected) {
+        String context = """
+                {"@class":"java.util.Collections$SingletonMap","actionContext":{"@class":"java.util.HashMap",\
+                "action-start-time":["java.lang.Long",1798850000000],"value":%s}}""".formatted(value);
+
+        assertThat(ContextReview.mayBeLossy(context.getBytes(UTF_8))).isEqualTo(expected);
+    }
 }

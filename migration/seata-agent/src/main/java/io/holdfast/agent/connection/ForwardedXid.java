@@ -71,7 +71,7 @@ final class ForwardedXid {
                         call -> receive((String) Members.call(call.target(), "getRpcXid", call.argument(1)))),
                 Hook.onSeata(GRPC + "ServerListenerProxy",
                         ElementMatchers.namedOneOf("onMessage", "onReady", "onHalfClose"),
-                        call -> receive((String) Members.field(call.target(), "xid"))),
+                        call -> receive(GrpcServers.xidOf(call.target()))),
                 Hook.onSeata("core.context.RootContext", "bind", call -> {
                     Optional.ofNullable(CURRENT.get()).ifPresent(request -> request.wasBound = true);
                     return null;

@@ -47,7 +47,7 @@ final class RejectedRpcs {
                 }),
                 GrpcServers.onMessages(RejectedRpcs::checkResult),
                 Hook.onSeata("integration.grpc.interceptor.server.ServerListenerProxy", "onHalfClose",
-                        call -> serve((String) Members.field(call.target(), "xid"), () -> call.failure() != null)),
+                        call -> serve(GrpcServers.xidOf(call.target()), () -> call.failure() != null)),
                 GrpcServers.onCallbacks(call -> FAILED::remove),
                 Hook.on(nameStartsWith("io.grpc.stub.ServerCalls$"), namedOneOf("onHalfClose", "onError"),
                         RejectedRpcs::watchHandler),

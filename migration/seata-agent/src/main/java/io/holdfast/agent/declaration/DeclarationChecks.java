@@ -19,6 +19,7 @@ public final class DeclarationChecks {
         hooks.addAll(TransactionHooks.hooks());
         hooks.addAll(ActionCall.hooks());
         hooks.addAll(ContextConversions.hooks());
+        hooks.addAll(JacksonContexts.hooks());
         hooks.addAll(GeneratedMethods.hooks());
         hooks.addAll(Fence.hooks());
         hooks.addAll(FenceCleanup.hooks());

@@ -13,9 +13,10 @@ import org.jspecify.annotations.Nullable;
 /** Compares a value with what the client's JSON library makes of it. */
 final class RoundTrip {
 
-    /** Clients before 2.0 call fastjson directly. Both classes have the same methods. */
+    /** Clients before 2.0 call fastjson directly. All these classes have the same methods, and 2.7 no longer uses the second. */
     private static final Class<?> JSON = Stream
-            .of("org.apache.seata.integration.tx.api.util.JsonUtil", "io.seata.integration.tx.api.util.JsonUtil",
+            .of("org.apache.seata.common.json.JsonUtil", "org.apache.seata.integration.tx.api.util.JsonUtil",
+                    "io.seata.integration.tx.api.util.JsonUtil",
                     "com.alibaba.fastjson.JSON")
             .map(Types::find).filter(Optional::isPresent).findFirst().flatMap(found -> found)
             .orElseThrow(() -> new IllegalStateException("Holdfast agent: the client has no known JSON library"));

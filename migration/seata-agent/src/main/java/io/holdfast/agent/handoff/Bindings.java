@@ -96,7 +96,10 @@ final class Bindings {
 
     private static String caller() {
         return CallStack.classNames()
-                .filter(name -> !name.startsWith("io.holdfast.agent.") && !name.endsWith(".RootContext")).findFirst()
+                // Since 2.7, all RPC filters bind through this handler.
+                .filter(name -> !name.startsWith("io.holdfast.agent.") && !name.endsWith(".RootContext")
+                        && !name.endsWith(".TransactionPropagationHandler"))
+                .findFirst()
                 .orElse("");
     }
 

@@ -7,6 +7,7 @@ import io.holdfast.agent.hook.Call;
 import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Hook;
 import io.holdfast.agent.hook.Interceptor;
+import io.holdfast.agent.hook.Members;
 import io.holdfast.agent.protocol.Veto;
 import io.holdfast.agent.setting.Waiver;
 import java.util.Arrays;
@@ -55,6 +56,11 @@ public final class GrpcServers {
             Optional.ofNullable(call.arguments()[0]).ifPresent(observer);
             return null;
         });
+    }
+
+    /** The xid of Seata's {@code ServerListenerProxy}, whose field has another name since 2.7. */
+    public static @Nullable String xidOf(Object listener) {
+        return (String) Members.field(listener, Members.has(listener, "xid") ? "xid" : "rpcXid");
     }
 
     /** @param close the call of {@code ServerCall.close} */

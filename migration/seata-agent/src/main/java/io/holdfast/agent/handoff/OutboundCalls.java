@@ -21,6 +21,7 @@ final class OutboundCalls {
                 propagator("intercept", OutboundCalls::checkRest, CLOUD + "rest.SeataRestTemplateInterceptor"),
                 rpcFilter("SOFA", "sofa.rpc.TransactionContextConsumerFilter", "invoke"),
                 rpcFilter("Motan", "motan.MotanTransactionFilter", "filter"),
+                rpcFilter("Motan", "motan.MotanTransactionConsumerFilter", "filter"),
                 rpcFilter("bRPC", "brpc.TransactionPropagationClientInterceptor", "aroundProcess"),
                 rpcFilter("HSF", "hsf.HsfTransactionConsumerFilter", "invoke"));
     }

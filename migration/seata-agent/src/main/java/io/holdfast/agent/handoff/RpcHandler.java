@@ -54,6 +54,7 @@ public final class RpcHandler {
                 }),
                 Hook.on(nameEndsWith(INTEGRATION + "sofa.rpc.TransactionContextProviderFilter")
                         .or(nameEndsWith(INTEGRATION + "motan.MotanTransactionFilter"))
+                        .or(nameEndsWith(INTEGRATION + "motan.MotanTransactionProviderFilter"))
                         .or(nameEndsWith(INTEGRATION + "hsf.HsfTransactionFilter"))
                         .or(nameEndsWith(INTEGRATION + "hsf.HsfTransactionProviderFilter"))
                         .or(nameEndsWith(INTEGRATION + "brpc.TransactionPropagationServerInterceptor")),

@@ -50,28 +50,34 @@ public final class Members {
 
     /** Rethrows the exception of the method unchanged, even a checked one, because the client depends on its type. */
     public static @Nullable Object call(Object target, String name, @Nullable Object... arguments) {
-        return invoke(typeOf(target), target, name, arguments);
+        return invokeByName(typeOf(target), target, name, arguments);
     }
 
     /** Like {@link #get}, for a target whose class is not accessible, as in the JDK's modules. */
     public static Object getThrough(Class<?> api, Object target, String method, @Nullable Object... arguments) {
-        return Objects.requireNonNull(invoke(api, target, method, arguments), method);
+        return Objects.requireNonNull(invokeByName(api, target, method, arguments), method);
     }
 
-    private static @Nullable Object invoke(Class<?> type, Object target, String name, @Nullable Object[] arguments) {
+    private static @Nullable Object invokeByName(Class<?> type, Object target, String name,
+            @Nullable Object[] arguments) {
         for (Method method : METHODS.get(type).getOrDefault(name, Collections.emptyList())) {
             if (accepts(method.getParameterTypes(), arguments)) {
-                try {
-                    method.setAccessible(true);
-                    return method.invoke(target, arguments);
-                } catch (InvocationTargetException e) {
-                    throw Members.<RuntimeException>rethrow(e.getTargetException());
-                } catch (IllegalAccessException e) {
-                    throw new IllegalStateException(e);
-                }
+                return invoke(method, target, arguments);
             }
         }
         throw missing(target, name);
+    }
+
+    /** Like {@link #call}, for an overload that its arguments do not determine. */
+    public static @Nullable Object invoke(Method method, Object target, @Nullable Object... arguments) {
+        try {
+            method.setAccessible(true);
+            return method.invoke(target, arguments);
+        } catch (InvocationTargetException e) {
+            throw Members.<RuntimeException>rethrow(e.getTargetException());
+        } catch (IllegalAccessException e) {
+            throw new IllegalStateException(e);
+        }
     }
 
     public static boolean has(Object target, String member) {

@@ -14,6 +14,8 @@ import org.jspecify.annotations.Nullable;
 /** Finds out what a recovery would read from the engine's log. */
 final class LogFormat {
 
+    static final String ALLOWLIST_ADVICE = "Since Seata 2.7, the log reads your own classes only if they are in seata.json.allowlist";
+
     private final @Nullable Object serializer;
 
     /** @param serializer null for an engine without Seata's log */

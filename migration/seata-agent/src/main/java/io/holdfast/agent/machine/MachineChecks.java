@@ -20,7 +20,7 @@ public final class MachineChecks {
     }
 
     public static List<Hook> hooks() {
-        return Stream.concat(MachineNames.hooks(), Stream.of(
+        return Stream.of(MachineNames.hooks(), SharedExpressions.hooks(), StoredExceptions.hooks(), Stream.of(
                 Hook.onSeata(ENGINE, "startInternal", Start::enter),
                 Hook.onSeata(ENGINE, "createMachineInstance", call -> afterReturn(call, () -> Start.admit(call))),
                 Hook.onSeata(ENGINE, ElementMatchers.nameStartsWith("skipAndForward"), call -> {
@@ -50,9 +50,8 @@ public final class MachineChecks {
                         call -> afterReturn(call, () -> Outcomes.ofEnd(new Run(call.argument(0))))),
                 Hook.onSeata(DECISIONS, "setMachineStatusBasedOnStateListAndException",
                         call -> afterReturn(call, () -> Outcomes.ofFailure(new Instance(call.argument(0))))),
-                StoredExceptions.hook(),
                 Hook.onSeata(EngineSettings.STORE, "branchReport", EngineSettings::skipUnregisteredState)))
-                .collect(Collectors.toList());
+                .flatMap(hooks -> hooks).collect(Collectors.toList());
     }
 
     private static Completion afterReturn(Call call, Completion completion) {

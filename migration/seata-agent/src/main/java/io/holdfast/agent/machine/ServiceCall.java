@@ -156,6 +156,7 @@ final class ServiceCall {
                 "its result is compared with a literal of another type. Return that type");
         step.require(
                 hasOutput() ? log.preserves(result) && log.preservesVariable("result", result) : log.canRead(result),
-                "its result would change in the state log. Return a string or a boolean");
+                "its result would change in the state log. Return a string or a boolean. "
+                        + LogFormat.ALLOWLIST_ADVICE);
     }
 }

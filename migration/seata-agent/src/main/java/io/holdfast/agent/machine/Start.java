@@ -73,6 +73,6 @@ final class Start {
         review.require(review.comparisons.fitsVariable(name, value),
                 subject + "is compared with a literal of another type. Pass that type");
         review.require(log.preservesVariable(name, value),
-                subject + "would change in the state log. Pass it as a string");
+                subject + "would change in the state log. Pass it as a string. " + LogFormat.ALLOWLIST_ADVICE);
     }
 }

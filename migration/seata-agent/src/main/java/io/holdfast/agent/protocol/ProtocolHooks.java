@@ -18,7 +18,7 @@ public final class ProtocolHooks {
 
     /** A line of the extra data of a registration, which Seata's server ignores. */
     private static final String ANNOUNCEMENT = "holdfast-agent=1\n";
-    private static final Pattern VERSIONS = Pattern.compile("(1\\.4\\.2|1\\.[5-8]\\.|2\\.[0-6]\\.).*");
+    private static final Pattern VERSIONS = Pattern.compile("(1\\.4\\.2|1\\.[5-8]\\.|2\\.[0-7]\\.).*");
 
     private ProtocolHooks() {
     }
@@ -46,7 +46,7 @@ public final class ProtocolHooks {
         String version = (String) Members.get(Seata.type("core.protocol.Version"), "getCurrent");
         if (!VERSIONS.matcher(version).matches()) {
             throw new IllegalStateException("Holdfast agent: " + call.name() + " was refused for Seata " + version
-                    + "; supported: 1.4.2 to 2.6");
+                    + "; supported: 1.4.2 to 2.7");
         }
         String context = Objects.requireNonNull(Members.field(Seata.context(), "CONTEXT_HOLDER")).getClass().getName();
         if (!context.startsWith(Seata.context().getPackage().getName() + ".")) {

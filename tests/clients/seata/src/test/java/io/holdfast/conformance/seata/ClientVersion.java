@@ -21,9 +21,9 @@ import javax.tools.ToolProvider;
 /** A release of {@code seata-all}, and the driver compiled against it. */
 record ClientVersion(String number) {
 
-    static final List<ClientVersion> ALL = Stream.of("1.4.2", "1.6.1", "2.0.0", "2.2.0", "2.6.0")
+    static final List<ClientVersion> ALL = Stream.of("1.4.2", "1.6.1", "2.0.0", "2.2.0", "2.6.0", "2.7.0")
             .map(ClientVersion::new).toList();
-    static final ClientVersion SELECTED = new ClientVersion(System.getProperty("holdfast.seata", "2.6.0"));
+    static final ClientVersion SELECTED = new ClientVersion(System.getProperty("holdfast.seata", "2.7.0"));
 
     /** The sources that need more than the oldest client. */
     private static final Map<String, String> FIRST_VERSIONS = Map.of("Receipt.java", "1.5", "Fenced.java", "1.5",

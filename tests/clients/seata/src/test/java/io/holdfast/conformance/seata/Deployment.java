@@ -30,7 +30,7 @@ final class Deployment {
     static Server launchServer() throws IOException {
         return Server.launch(
                 "seata.acceptedRisks: [at-mode, tcc-mode, saga-actions, legacy-xa, xa-prepare-on-close, xa-running-rollbacks, xa-mysql-urls,"
-                        + " legacy-postgres, locking-reads, state-machines, legacy-state-machines, state-machine-timeouts, unlisted-aliases, table-aliases]");
+                        + " legacy-postgres, locking-reads, state-machines, legacy-state-machines, shared-expressions, state-machine-timeouts, unlisted-aliases, table-aliases]");
     }
 
     static Deployment on(Dialect dialect) throws Exception {

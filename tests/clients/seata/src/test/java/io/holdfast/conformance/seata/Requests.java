@@ -35,6 +35,10 @@ final class Requests {
         return body(103, version, application, "default_tx_group", extraData, new LongText(resource));
     }
 
+    static byte[] withdrawResources(String application, String resources) {
+        return body(105, "2.7.0", application, "default_tx_group", "", new LongText(resources));
+    }
+
     static byte[] begin() {
         return begin(300_000);
     }

@@ -130,6 +130,21 @@ class SeataAgentMachineIT {
     }
 
     @Test
+    void concurrentInstancesKeepTheirVariables() {
+        assertThat(shop.scenario("", "ConcurrentExpressions.countForeignValues")).isEqualTo("0");
+    }
+
+    @Test
+    void exceptionOfTheApplicationDoesNotPreventARecovery() throws Exception {
+        deploy("database", SALE.replace("pay", "decline").replace("java.lang.Throwable\"]", "java.lang.Error\"]"));
+        assertThat(start("sale")).startsWith("UN/null");
+
+        assertThat(call("compensate", xid())).startsWith("UN/SU");
+
+        assertUndone();
+    }
+
+    @Test
     void unknownExceptionClassIsRefused() throws Exception {
         deploy("database", SALE.replace("[\"java.lang.Throwable", "[\"java.lang.Throwble"));
 

@@ -48,7 +48,9 @@ class SeataAgentRpcIT {
         String libraries = String.join(File.pathSeparator,
                 Libraries.resolve("rpc/frameworks.xml", directory.resolveSibling("classpath.txt")), client.classPath(),
                 Workspace.DRIVER.toString());
-        return client.compile(directory, libraries, "rpc/*.java", source -> source) + File.pathSeparator + libraries;
+        return client.compile(directory, libraries, "rpc/*.java", source -> client.isAtLeast("2.7")
+                ? source.replace("MotanTransactionFilter", "MotanTransactionConsumerFilter")
+                : source) + File.pathSeparator + libraries;
     }
 
     @BeforeEach

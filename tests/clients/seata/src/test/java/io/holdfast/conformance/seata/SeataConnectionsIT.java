@@ -159,6 +159,21 @@ class SeataConnectionsIT {
     }
 
     @ParameterizedTest
+    @ValueSource(strings = {"jdbc:postgresql://db.invalid/bank", "jdbc:postgresql://a.invalid,b.invalid/bank"})
+    void withdrawnDataSourceIsRolledBackByAnotherInstance(String url) throws Exception {
+        try (RawClient origin = RawClient.java(server, "closing").offer(url);
+                RawClient other = RawClient.java(server, "closing").offer(url)) {
+            String xid = origin.begin(Requests.AT, url, "account:" + Database.newId());
+            origin.write(RawClient.frame(RawClient.ONE_WAY, 0, Requests.withdrawResources("closing", url)));
+
+            int rollback = origin.send(Requests.rollback(xid));
+            other.complete(other.nextCall());
+
+            assertThat(origin.response(rollback).status()).isEqualTo(Received.ROLLBACKED);
+        }
+    }
+
+    @ParameterizedTest
     @CsvSource({"jdbc:postgresql://db.invalid/bank, shop, 127.0.0.1",
             "jdbc:mysql://localhost/till, billing, 127.0.0.2"})
     void rollbackSkipsAClientWhoseUrlMayLeadToOtherTables(String url, String application, String host)

@@ -48,6 +48,13 @@ class SeataMachineGuardsIT {
     }
 
     @Test
+    void engineThatSharesItsExpressionsNeedsARiskOfItsOwn() throws Exception {
+        try (RawClient client = new RawClient(server).register(RawClient.REQUEST, "2.7.0", "concurrent")) {
+            assertThat(client.call(Requests.beginStateMachine(300_000)).error()).contains("shared-expressions");
+        }
+    }
+
+    @Test
     void eachFurtherNestedMachineIsAnIncident() throws Exception {
         String xid = orders.begin();
         orders.call(Requests.report(xid, Received.COMMITTED));

@@ -117,7 +117,7 @@ class SeataStateMachineIT {
     @Test
     void machineIsRecoveredOnlyByAnOperatorIfItsReportMayBeLost() throws Exception {
         try (Server server = Server
-                .launch("seata.acceptedRisks: [at-mode, tcc-mode, saga-actions, state-machines, legacy-state-machines, state-machine-timeouts]")
+                .launch("seata.acceptedRisks: [at-mode, tcc-mode, saga-actions, state-machines, legacy-state-machines, shared-expressions, state-machine-timeouts]")
                 .awaitReady()) {
             String xid;
             try (RawClient client = RawClient.java(server, "unheard")) {
@@ -137,7 +137,7 @@ class SeataStateMachineIT {
     @Test
     void machineIsContinuedAutomaticallyOnlyWhileItsClientWouldRefuseACrashedOne() throws Exception {
         try (Server strict = Server
-                .launch("seata.acceptedRisks: [at-mode, tcc-mode, saga-actions, state-machines, legacy-state-machines]")
+                .launch("seata.acceptedRisks: [at-mode, tcc-mode, saga-actions, state-machines, legacy-state-machines, shared-expressions]")
                 .awaitReady();
                 RawClient client = RawClient.java(strict, "forward")) {
             String old = client.call(Requests.beginStateMachine(10_000)).xid();
@@ -164,7 +164,7 @@ class SeataStateMachineIT {
     void machineThatSucceedsAfterItsTimeoutIsNotCompensated() throws Exception {
         trip.exceedTimeoutAt("book car");
         try (Server strict = Server.launch(
-                "seata.acceptedRisks: [at-mode, tcc-mode, saga-actions, state-machines, legacy-state-machines]");
+                "seata.acceptedRisks: [at-mode, tcc-mode, saga-actions, state-machines, legacy-state-machines, shared-expressions]");
                 Application slow = new Application(ClientVersion.SELECTED, "slow", dialect, List.of(strict),
                         properties(10_000, false))) {
             String xid = slow.runStateMachine("compensating", trip);

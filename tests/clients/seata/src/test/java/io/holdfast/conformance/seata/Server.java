@@ -63,7 +63,7 @@ final class Server implements Endpoint, AutoCloseable {
         for (int i = 0; i < size; i++) {
             nodes.add(new Server(ports.get(i),
                     "seata.acceptedRisks: [at-mode, tcc-mode, saga-actions, go-clients, legacy-xa, xa-prepare-on-close, xa-running-rollbacks, xa-mysql-urls,"
-                            + " legacy-postgres, locking-reads, xa-visibility, state-machines, legacy-state-machines, state-machine-timeouts]\n"
+                            + " legacy-postgres, locking-reads, xa-visibility, state-machines, legacy-state-machines, shared-expressions, state-machine-timeouts]\n"
                             + "cluster:\n  node: n" + i + "\n  members:\n" + members));
         }
         return nodes;
@@ -184,6 +184,13 @@ final class Server implements Endpoint, AutoCloseable {
 
     JsonNode get(String path) throws IOException, InterruptedException {
         return JSON.readTree(HTTP.send(request(path).build(), HttpResponse.BodyHandlers.ofString()).body());
+    }
+
+    /** Returns the output of {@code holdfast tx show}. */
+    String show(String gid) throws IOException, InterruptedException {
+        Path output = Workspace.newLog("show");
+        assertThat(run(output, "tx", "show", gid, "--server", "http://127.0.0.1:" + apiPort).waitFor()).isZero();
+        return Files.readString(output);
     }
 
     /** Returns the status code. */
