@@ -25,13 +25,16 @@ final class CaseText {
     private final int alike;
     private final String server;
     private final Children children;
+    private final boolean isSuspended;
     private final List<String> lines = new ArrayList<>();
 
     /**
      * @param alike  how many transactions wait for the same target; -1 if this one waits for none
      * @param server the options that name the server in a suggested command
+     * @param isSuspended whether a restore keeps it from continuing
      */
-    CaseText(JsonNode transaction, Instant now, int alike, String server, Children children) {
+    CaseText(JsonNode transaction, Instant now, int alike, String server, Children children, boolean isSuspended) {
+        this.isSuspended = isSuspended;
         this.children = children;
         this.transaction = transaction;
         this.now = now;
@@ -143,6 +146,9 @@ final class CaseText {
     private void why() {
         lines.add("");
         Cases.pausedServer(transaction).ifPresent(text -> line("Warning", text));
+        line("Warning", isSuspended
+                ? "Seata's protocol is suspended after a restore, so this state can be outdated, and no branch is called."
+                : "");
         line(transaction.path("finished").asBoolean()
                 ? "Summary"
                 : isDelayed() ? "Why it is waiting" : "Why it is stuck", text("whyStuck"));
@@ -279,10 +285,15 @@ final class CaseText {
                     "after the review described above, close the incident; the dry run only previews it");
             return;
         }
+        if (isSuspended) {
+            next("list --incidents" + server,
+                    "find the incident of the restore, and follow \"Seata clients\" in docs/operations/backup.md");
+            return;
+        }
         if (transaction.path("paused").asBoolean()) {
-            command("resume", "", "resume calls to participants");
+            command("resume", "", "resume calls to participants" + forceHint("resume"));
         } else if (isBlocked() || alike >= 0 && !isServerPaused()) {
-            command("retry", "", whenToRetry());
+            command("retry", "", whenToRetry() + forceHint("retry"));
         }
         Notices.warnings(transaction, transaction.path("paused").asBoolean() ? "resume" : "retry")
                 .forEach(warning -> lines.add("      " + warning));
@@ -309,6 +320,13 @@ final class CaseText {
                 : "last resort: preview the reservations that would remain");
     }
 
+    /** The option is not part of the suggested command, so that nobody copies it without reading the warning. */
+    private String forceHint(String action) {
+        return text("wire").equals("seata") && Notices.isUnsafe(transaction, action)
+                ? "; the warning below requires --force"
+                : "";
+    }
+
     private boolean isBlocked() {
         return transaction.path("blocked").asBoolean();
     }
@@ -323,7 +341,7 @@ final class CaseText {
         }
         if (text("wire").equals("seata")) {
             return isPrepared() || !Notices.warnings(transaction, "retry").isEmpty() && hasNestedMachine()
-                    ? "recover the state machine now, after checking its tables; any warning below requires --force"
+                    ? "recover the state machine now, after checking its tables"
                     : "retry now, once a Seata client with the resource is connected and working";
         }
         return isPrepared()

@@ -6,6 +6,7 @@ import io.holdfast.api.Ids;
 import io.holdfast.cli.client.ClientException;
 import io.holdfast.cli.client.Json;
 import io.holdfast.cli.client.ServerClient;
+import io.holdfast.server.api.rest.SeataStatusEndpoint;
 import java.util.Optional;
 
 /** Reads one transaction with all its details. */
@@ -104,6 +105,22 @@ final class Cases {
     /** Host and port of the participant that blocks the transaction; empty if there is none. */
     static String target(JsonNode transaction) {
         return transaction.path("target").asText();
+    }
+
+    /** Whether the transaction cannot continue, because a restore has suspended Seata's protocol. False if the caller may not query that. */
+    static boolean isSuspended(ServerClient client, JsonNode transaction) throws ClientException, InterruptedException {
+        if (!transaction.path("wire").asText().equals("seata") || transaction.path("finished").asBoolean()
+                || transaction.path("incident").asBoolean()) {
+            return false;
+        }
+        try {
+            return client.get(SeataStatusEndpoint.PATH).path("suspended").asBoolean();
+        } catch (ClientException e) {
+            if (e.code().equals(ErrorCode.FORBIDDEN.wireName())) {
+                return false;
+            }
+            throw e;
+        }
     }
 
     /** Explains that the server calls no participants, if that affects the transaction. */

@@ -23,6 +23,10 @@ final class Notices {
         return !notice.path("severity").asText().equals("info");
     }
 
+    static boolean isUnsafe(JsonNode transaction, String action) {
+        return transaction.path("consequences").path(action).findValuesAsText("severity").contains("unsafe");
+    }
+
     /** All consequences of a command, one on each line. */
     static String effect(JsonNode transaction, String action) {
         List<String> texts = texts(transaction.path("consequences").path(action));

@@ -72,7 +72,7 @@ final class TxShowCommand implements Callable<Integer> {
             List<String> lines = json
                     ? List.of(Words.prettyJson(transaction))
                     : new CaseText(transaction, client.now(), Cases.alike(client, transaction), server.again(),
-                            Children.of(client, transaction)).lines();
+                            Children.of(client, transaction), Cases.isSuspended(client, transaction)).lines();
             Path file = text;
             if (file == null) {
                 lines.forEach(out::println);

@@ -28,6 +28,7 @@ class SeataRestoreIT {
             assertSuspended(server);
             server.killAndRestart();
             assertSuspended(server);
+            assertThat(server.show(cancelled)).contains("is suspended after a restore", "tx list --incidents");
 
             try (RawClient client = RawClient.java(server, "bank").offer(DATABASE)) {
                 client.call(Requests.commit(undecided));
@@ -44,6 +45,7 @@ class SeataRestoreIT {
                 assertThat(server.get("transactions/" + cancelled).path("paused").asBoolean()).isTrue();
                 assertThat(stateOf(server, undecided + ":late:restore")).isEqualTo("CANCELLING");
                 assertThat(stateOf(server, cancelled + ":late:restore")).isEqualTo("CANCELLING");
+                assertThat(server.show(cancelled)).contains("requires --force").doesNotContain("tx list --incidents");
                 String resume = "transactions/" + cancelled + "/operator/resume";
                 assertThat(server.post(resume, Map.of("reason", "unchecked"))).isEqualTo(409);
                 server.post("operator/resume", Map.of("filter", Map.of("paused", true)));
