@@ -3,6 +3,9 @@ package io.holdfast.agent.connection;
 import io.holdfast.agent.hook.Call;
 import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Hook;
+import io.holdfast.agent.sql.CatalogConnection;
+import java.sql.DatabaseMetaData;
+import java.sql.SQLException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +32,8 @@ final class ClientReads {
                     READS_METADATA.set(true);
                     return READS_METADATA::remove;
                 }),
+                Hook.onSeata("rm.datasource.sql.struct.cache.MysqlTableMetaCache", "resultSetMetaToSchema",
+                        ClientReads::readCatalog),
                 Hook.on(Driver.statements(),
                         ElementMatchers.named("executeQuery").and(ElementMatchers.takesArguments(String.class)),
                         ClientReads::omitRow),
@@ -48,12 +53,24 @@ final class ClientReads {
         return READS_IMAGE::remove;
     }
 
+    private static Completion readCatalog(Call call) throws SQLException {
+        CatalogConnection catalog = CatalogConnection.of(((DatabaseMetaData) call.argument(1)).getConnection());
+        try {
+            call.arguments()[1] = catalog.connection.getMetaData();
+        } catch (SQLException | RuntimeException e) {
+            catalog.close();
+            throw e;
+        }
+        return catalog::close;
+    }
+
     static boolean readsMetadata() {
         return READS_METADATA.get();
     }
 
     private static @Nullable Completion addLock(Call call) {
-        if (READS_IMAGE.get() && !READS_METADATA.get() && Driver.of(call.type()) != Driver.POSTGRESQL) {
+        if (READS_IMAGE.get() && !READS_METADATA.get() && !CatalogConnection.isInUse()
+                && Driver.of(call.type()) != Driver.POSTGRESQL) {
             READS_IMAGE.remove();
             call.arguments()[0] = withLocks((String) call.argument(0));
         }

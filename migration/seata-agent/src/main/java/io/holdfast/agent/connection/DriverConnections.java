@@ -7,6 +7,7 @@ import io.holdfast.agent.hook.Call;
 import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Hook;
 import io.holdfast.agent.protocol.Veto;
+import io.holdfast.agent.sql.CatalogConnection;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Arrays;
@@ -52,7 +53,7 @@ final class DriverConnections {
     }
 
     private static @Nullable Completion end(Call call) throws SQLException {
-        if (Scope.INTERNAL.isInnermost()) {
+        if (Scope.INTERNAL.isInnermost() || CatalogConnection.isInUse()) {
             return null;
         }
         boolean setsAutoCommit = call.name().equals("setAutoCommit");

@@ -16,6 +16,7 @@ import io.holdfast.agent.hook.Seata;
 import io.holdfast.agent.protocol.Veto;
 import io.holdfast.agent.setting.Waiver;
 import io.holdfast.agent.sql.AbortingErrors;
+import io.holdfast.agent.sql.CatalogConnection;
 import io.holdfast.agent.sql.Effect;
 import io.holdfast.agent.sql.Tokens;
 import io.holdfast.agent.sql.WritingFunctions;
@@ -53,7 +54,8 @@ final class DriverStatements {
 
     /** @param connection null for the closed statements of some drivers */
     private static @Nullable Completion execute(Call call, @Nullable Connection connection) throws Exception {
-        if (connection == null || Scope.INTERNAL.isInnermost() || Scope.PROXY.isInnermost()) {
+        if (connection == null || Scope.INTERNAL.isInnermost() || Scope.PROXY.isInnermost()
+                || CatalogConnection.isInUse()) {
             return null;
         }
         if (BranchDecision.isAtRollback()) {

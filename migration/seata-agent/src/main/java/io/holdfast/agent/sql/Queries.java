@@ -21,6 +21,15 @@ public final class Queries {
     }
 
     public static List<List<String>> rows(Connection connection, String query, List<?> parameters) throws SQLException {
+        if (!query.contains("information_schema.")) {
+            return read(connection, query, parameters);
+        }
+        try (CatalogConnection catalog = CatalogConnection.of(connection)) {
+            return read(catalog.connection, query, parameters);
+        }
+    }
+
+    static List<List<String>> read(Connection connection, String query, List<?> parameters) throws SQLException {
         List<List<String>> rows = new ArrayList<>();
         try (PreparedStatement select = connection.prepareStatement(query)) {
             for (int i = 0; i < parameters.size(); i++) {

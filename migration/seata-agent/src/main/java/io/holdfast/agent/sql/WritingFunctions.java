@@ -1,15 +1,14 @@
 package io.holdfast.agent.sql;
 
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -37,7 +36,7 @@ public final class WritingFunctions {
             + " union select relname, true from w join pg_class c on c.oid = id";
     private static final String MYSQL_FUNCTIONS = "select routine_name, false from information_schema.routines where routine_type = 'FUNCTION'"
             + " and routine_schema <> 'sys' and sql_data_access not in ('NO SQL', 'READS SQL DATA')";
-    private static final String MYSQL_VIEWS = "select table_name, view_definition from information_schema.views where table_schema = database()";
+    private static final String MYSQL_VIEWS = "select table_name, coalesce(view_definition, '') from information_schema.views where table_schema = database()";
     private static final RecentVerdicts<WritingFunctions> KNOWN = new RecentVerdicts<>();
 
     private final Set<String> functions = new HashSet<>();
@@ -45,11 +44,9 @@ public final class WritingFunctions {
     private final Set<String> views = new HashSet<>();
 
     private WritingFunctions(Connection connection, boolean isPostgres) throws SQLException {
-        try (PreparedStatement query = connection.prepareStatement(isPostgres ? POSTGRES : MYSQL_FUNCTIONS);
-                ResultSet rows = query.executeQuery()) {
-            while (rows.next()) {
-                (rows.getBoolean(2) ? views : functions).add(rows.getString(1).toLowerCase(Locale.ROOT));
-            }
+        for (List<String> row : Queries.rows(connection, isPostgres ? POSTGRES : MYSQL_FUNCTIONS,
+                Collections.emptyList())) {
+            (row.get(1).startsWith("t") ? views : functions).add(row.get(0).toLowerCase(Locale.ROOT));
         }
         if (!isPostgres && !functions.isEmpty()) {
             addMysqlViews(connection);
@@ -74,12 +71,8 @@ public final class WritingFunctions {
 
     private void addMysqlViews(Connection connection) throws SQLException {
         Map<String, Tokens> definitions = new HashMap<>();
-        try (PreparedStatement query = connection.prepareStatement(MYSQL_VIEWS);
-                ResultSet rows = query.executeQuery()) {
-            while (rows.next()) {
-                String view = rows.getString(1).toLowerCase(Locale.ROOT);
-                Tokens.split(Objects.toString(rows.getString(2), ""), false).forEach(sql -> definitions.put(view, sql));
-            }
+        for (List<String> row : Queries.rows(connection, MYSQL_VIEWS, Collections.emptyList())) {
+            Tokens.split(row.get(1), false).forEach(sql -> definitions.put(row.get(0).toLowerCase(Locale.ROOT), sql));
         }
         for (boolean hasGrown = true; hasGrown;) {
             hasGrown = definitions.entrySet()

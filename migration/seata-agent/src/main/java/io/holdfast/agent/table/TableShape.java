@@ -2,6 +2,7 @@ package io.holdfast.agent.table;
 
 import io.holdfast.agent.hook.Members;
 import io.holdfast.agent.hook.Seata;
+import io.holdfast.agent.sql.CatalogConnection;
 import java.sql.DatabaseMetaData;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -27,7 +28,21 @@ final class TableShape {
     TableShape(Session session, Table table) throws SQLException {
         this.table = table;
         boolean isPostgres = session.catalog.isPostgres();
-        DatabaseMetaData database = session.connection.getMetaData();
+        try (CatalogConnection catalog = CatalogConnection.of(session.connection)) {
+            readColumns(catalog.connection.getMetaData(), isPostgres);
+        }
+        if (key.isEmpty()) {
+            throw new Refusal(
+                    "the table " + table + " has no primary key, by which a branch locks and restores rows; add one");
+        }
+        autoUpdated = isPostgres
+                ? Collections.emptyList()
+                : session.catalog.column("select column_name from information_schema.columns"
+                        + " where table_schema = ? and table_name = ? and lower(extra) like '%on update%'",
+                        table.schema, table.name);
+    }
+
+    private void readColumns(DatabaseMetaData database, boolean isPostgres) throws SQLException {
         String catalog = isPostgres ? null : table.schema;
         try (ResultSet columns = database.getColumns(catalog, table.schema, table.name, "%")) {
             while (columns.next()) {
@@ -48,15 +63,6 @@ final class TableShape {
                 key.add(columns.getString("COLUMN_NAME"));
             }
         }
-        if (key.isEmpty()) {
-            throw new Refusal(
-                    "the table " + table + " has no primary key, by which a branch locks and restores rows; add one");
-        }
-        autoUpdated = isPostgres
-                ? Collections.emptyList()
-                : session.catalog.column("select column_name from information_schema.columns"
-                        + " where table_schema = ? and table_name = ? and lower(extra) like '%on update%'",
-                        table.schema, table.name);
     }
 
     /** In lower case. */
