@@ -35,7 +35,7 @@ final class ConnectionHooks {
     }
 
     static List<Hook> hooks() {
-        return Arrays.asList(
+        return Arrays.asList(DriverAdapters.hook(),
                 Hook.onSeata(PROXY, "init", call -> () -> open(call)),
                 Hook.onSeata("rm.datasource.xa.DataSourceProxyXA", ElementMatchers.named("getConnectionProxyXA")
                         .and(ElementMatchers.takesArguments(Connection.class)), call -> () -> afterWrapping(call)),
@@ -95,7 +95,8 @@ final class ConnectionHooks {
             DatabaseMetaData database = closing.getMetaData();
             throw new SQLException(Veto.refuse("Seata's client cannot open an XA connection with "
                     + database.getDriverName() + " "
-                    + database.getDriverVersion() + ". Use MariaDB's driver 2.7, MySQL's Connector/J 8, or pgjdbc"),
+                    + database.getDriverVersion()
+                    + ". Put the proxy directly around a pool of MariaDB's driver, MySQL's Connector/J or pgjdbc"),
                     failure);
         }
     }

@@ -21,6 +21,10 @@ interface DatabaseRules {
         return true;
     }
 
+    /** Changes the settings that a branch would fix. */
+    default void beforeStart() throws SQLException {
+    }
+
     /** Applies the settings of the connection that its driver omits in a branch. */
     default void afterStart() throws SQLException {
     }

@@ -1,11 +1,11 @@
 package io.holdfast.agent.xa;
 
 import io.holdfast.agent.sql.Effect;
+import io.holdfast.agent.sql.Queries;
 import io.holdfast.agent.sql.Tokens;
 import io.holdfast.agent.sql.Views;
 import io.holdfast.agent.table.StorageEngines;
 import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.SQLWarning;
 import java.sql.Statement;
@@ -20,7 +20,7 @@ final class MysqlRules implements DatabaseRules {
     private static final int NO_SAVEPOINTS = 1178;
     private static final int INCOMPLETE_ROLLBACK = 1196;
     /** One entry for each data source. */
-    private static final Map<String, Boolean> DETACHES = new ConcurrentHashMap<>();
+    private static final Map<String, Boolean> CAN_DETACH = new ConcurrentHashMap<>();
 
     private final Connection connection;
     private final String resourceId;
@@ -60,20 +60,24 @@ final class MysqlRules implements DatabaseRules {
         }
     }
 
-    /** The client decides by the version number, and so mistakes MariaDB for a recent MySQL. */
+    /** MySQL releases the locks of a branch without changed rows when it detaches that branch, which it does by default at the prepare. */
+    @Override
+    public void beforeStart() throws SQLException {
+        Boolean canDetach = CAN_DETACH.get(resourceId);
+        if (canDetach == null) {
+            canDetach = !Queries.column(connection, "show variables like 'xa_detach_on_prepare'").isEmpty();
+            CAN_DETACH.put(resourceId, canDetach);
+        }
+        if (canDetach) {
+            try (Statement statement = connection.createStatement()) {
+                statement.execute("set xa_detach_on_prepare = off");
+            }
+        }
+    }
+
     @Override
     public boolean keepsPreparedBranch() {
-        Boolean detaches = DETACHES.get(resourceId);
-        if (detaches == null) {
-            try (Statement statement = connection.createStatement();
-                    ResultSet setting = statement.executeQuery("show variables like 'xa_detach_on_prepare'")) {
-                detaches = setting.next() && "ON".equals(setting.getString(2));
-            } catch (SQLException unknown) {
-                return true;
-            }
-            DETACHES.put(resourceId, detaches);
-        }
-        return !detaches;
+        return true;
     }
 
     /** Even an empty rollback warns of such writes in its transaction, including those of triggers, views and joins. */
