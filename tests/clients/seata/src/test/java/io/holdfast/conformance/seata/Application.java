@@ -69,10 +69,21 @@ final class Application implements AutoCloseable {
                 "-Dholdfast.agent.actionsWithOptionalUpdates=fenced"));
         // The driver receives xids in its commands. SeataAgentXidSourcesIT enables this check.
         arguments.add("-Dholdfast.agent.acceptHandedOverXids=true");
-        arguments.addAll(List.of("-cp", version.classPath() + File.pathSeparator + Workspace.DRIVER));
+        arguments.addAll(List.of("-cp", classPath(version, dialect.driverLibraries())));
         Stream.of(properties).forEach(property -> arguments.add(property.startsWith("-") ? property : "-D" + property));
         arguments.add("driver.Driver");
         return Workspace.java(arguments);
+    }
+
+    private static String classPath(ClientVersion version, Stream<Path> first) throws Exception {
+        return Stream.concat(first.map(Path::toString), Stream.of(version.classPath(), Workspace.DRIVER.toString()))
+                .collect(Collectors.joining(File.pathSeparator));
+    }
+
+    /** The option that adds MariaDB's own driver to the selected client, for a {@code driver.url} with {@code jdbc:mariadb:}. */
+    static String withMariaDbDriver() throws Exception {
+        return "--class-path="
+                + classPath(ClientVersion.SELECTED, Stream.of(Libraries.jarOf(org.mariadb.jdbc.Driver.class)));
     }
 
     /** Makes the Go driver open its database and create its action. */

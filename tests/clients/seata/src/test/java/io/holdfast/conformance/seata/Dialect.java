@@ -7,6 +7,7 @@ import io.holdfast.testkit.component.OwnSite;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.EnumMap;
 import java.util.List;
@@ -18,6 +19,8 @@ import java.util.stream.Stream;
 enum Dialect {
 
     MARIADB("longblob", "datetime(6)", "xa recover"),
+    /** With the newest Connector/J. It runs only if it is selected, within {@code scripts/with-mysql.sh}. */
+    MYSQL("longblob", "datetime(6)", "xa recover"),
     POSTGRESQL("bytea", "timestamp(6)", "select gid from pg_prepared_xacts");
 
     static final String SELECTED = "io.holdfast.conformance.seata.Dialect#selected";
@@ -38,6 +41,15 @@ enum Dialect {
     static Stream<Dialect> selected() {
         return Stream.of(System.getProperty("holdfast.databases", "MARIADB,POSTGRESQL").split(",", -1))
                 .map(Dialect::valueOf);
+    }
+
+    boolean hasInnoDb() {
+        return this != POSTGRESQL;
+    }
+
+    /** The libraries that replace those of the client's class path. */
+    Stream<Path> driverLibraries() {
+        return this == MYSQL ? Stream.of(Libraries.jarOf(com.mysql.cj.jdbc.Driver.class)) : Stream.empty();
     }
 
     Database database(String name) throws Exception {
@@ -69,6 +81,18 @@ enum Dialect {
         if (this == MARIADB) {
             MariaDbServer.require();
             return MariaDbServer.start("--max-connections=300").url(PLACEHOLDER);
+        }
+        if (this == MYSQL) {
+            String url = "jdbc:mariadb://127.0.0.1:"
+                    + Objects.requireNonNull(System.getenv("MYSQL_PORT"), "run this test within scripts/with-mysql.sh")
+                    + "/" + PLACEHOLDER
+                    + "?user=root&createDatabaseIfNotExist=true&sslMode=disable&allowPublicKeyRetrieval=true";
+            new Database("mysql", url.replace(PLACEHOLDER, "mysql")).execute("drop database if exists orders",
+                    "drop database if exists billing",
+                    // Some tests need writing functions and zero dates, which MariaDB allows by default.
+                    "set global log_bin_trust_function_creators = 1",
+                    "set global sql_mode = sys.list_drop(sys.list_drop(@@sql_mode, 'NO_ZERO_DATE'), 'NO_ZERO_IN_DATE')");
+            return url;
         }
         Components.require(PostgresServer.programs());
         PostgresServer server = PostgresServer.startAttached(OwnSite.create("postgres"), "--max_connections=300",

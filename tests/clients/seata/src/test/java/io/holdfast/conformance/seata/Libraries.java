@@ -3,6 +3,7 @@ package io.holdfast.conformance.seata;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -13,6 +14,11 @@ import java.util.stream.Stream;
 final class Libraries {
 
     private Libraries() {
+    }
+
+    /** For a dependency of this module. */
+    static Path jarOf(Class<?> type) {
+        return Path.of(URI.create(type.getProtectionDomain().getCodeSource().getLocation().toString()));
     }
 
     /** Returns the class path of a POM in the directory of the driver, and keeps it in a file. */

@@ -359,7 +359,7 @@ class SeataAgentAtTablesIT {
 
     @Test
     void diagnosticsDoNotHideAView() throws Exception {
-        assumeTrue(dialect == Dialect.MARIADB);
+        assumeTrue(dialect.hasInnoDb());
         database.execute("create view " + table + "_view as " + read, "create table " + table + "_log (n int)");
         String xid = writeUndecided();
         String log = "insert into " + table + "_log values ";
@@ -412,7 +412,7 @@ class SeataAgentAtTablesIT {
 
     @Test
     void cascadeFromAnotherDatabaseIsRefused() throws Exception {
-        assumeTrue(dialect == Dialect.MARIADB);
+        assumeTrue(dialect.hasInnoDb());
         String customer = "billing." + table + "_customer";
         String payee = table + "_payee";
         database.execute("create table " + customer + " (id int primary key)",
@@ -429,7 +429,7 @@ class SeataAgentAtTablesIT {
 
     @Test
     void federatedTableHasToBeDeclared() throws Exception {
-        assumeTrue(dialect == Dialect.MARIADB);
+        assumeTrue(dialect.hasInnoDb());
         assumeTrue(Files.exists(Path.of(database.column("select @@plugin_dir").getFirst(), "ha_federatedx.so")),
                 "needs the engine from the package mariadb-server");
         database.execute("install soname 'ha_federatedx'", "create table " + table + "_link (id int) engine = federated"

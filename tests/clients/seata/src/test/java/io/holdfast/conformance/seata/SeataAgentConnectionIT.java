@@ -100,7 +100,7 @@ class SeataAgentConnectionIT extends SessionFixture {
                         Application.WITH_AGENT, "driver.mode=xa")) {
             for (String later : List.of("select count(*) from account", "delete from account where id = 'ID'",
                     "delete from account where balance = -7")) {
-                if (dialect == Dialect.MARIADB && later.contains("ID")) {
+                if (dialect.hasInnoDb() && later.contains("ID")) {
                     // It would wait for the lock of the prepared row.
                     continue;
                 }
@@ -230,7 +230,7 @@ class SeataAgentConnectionIT extends SessionFixture {
 
     @Test
     void xaBranchDoesNotContinueOnANewSession() throws Exception {
-        assumeTrue(dialect == Dialect.MARIADB && ClientVersion.SELECTED.isAtLeast("1.5"));
+        assumeTrue(dialect.hasInnoDb() && ClientVersion.SELECTED.isAtLeast("1.5"));
         try (Application reconnecting = deployment.start("reconnecting", Application.WITH_AGENT, "driver.mode=xa",
                 "driver.url=" + dialect.driverUrl() + "&autoReconnect=true")) {
             String xid = reconnecting.begin();
@@ -244,7 +244,7 @@ class SeataAgentConnectionIT extends SessionFixture {
 
     @Test
     void globalLockDoesNotContinueOnANewSession() throws Exception {
-        assumeTrue(dialect == Dialect.MARIADB);
+        assumeTrue(dialect.hasInnoDb());
         try (Application reconnecting = deployment.start("reconnecting-lock", Application.WITH_AGENT, "driver.mode=at",
                 "driver.url=" + dialect.driverUrl() + "&autoReconnect=true")) {
             assertThatThrownBy(() -> reconnecting.scenario("", "Sessions.locked", "begin", write, "killSession", write,
@@ -256,7 +256,7 @@ class SeataAgentConnectionIT extends SessionFixture {
 
     @Test
     void driverMayChangeItsSessionBetweenBranches() throws Exception {
-        assumeTrue(dialect == Dialect.MARIADB);
+        assumeTrue(dialect.hasInnoDb());
         // Two names of one server, between which the driver chooses after each commit.
         String url = dialect.driverUrl().replaceFirst("//[^:/]+(:\\d+)", "loadbalance://127.0.0.1$1,localhost$1");
         try (Application balanced = deployment.start("balanced", Application.WITH_AGENT, "driver.mode=at",

@@ -62,7 +62,11 @@ class SeataAgentConstraintsIT extends IsolationFixture {
     void changeBetweenSimilarValuesIsLocked() throws Exception {
         start("at");
         deployment.orders.execute("create table edition (id int primary key, code varchar(9)"
-                + (dialect == Dialect.POSTGRESQL ? "" : " collate utf8mb4_nopad_bin") + " unique)",
+                + switch (dialect) {
+                    case MARIADB -> " collate utf8mb4_nopad_bin";
+                    case MYSQL -> " collate utf8mb4_0900_bin";
+                    case POSTGRESQL -> "";
+                } + " unique)",
                 "insert into edition values (1, 'V1.10')");
 
         for (String similar : List.of("v1.10", "V1.1", "V1.10 ")) {
@@ -96,7 +100,7 @@ class SeataAgentConstraintsIT extends IsolationFixture {
 
     @Test
     void xaBranchLocksEachParentOfItsRows() throws Exception {
-        assumeTrue(dialect == Dialect.MARIADB);
+        assumeTrue(dialect.hasInnoDb());
         start("xa");
         deployment.orders.execute("create table depot (id int primary key)",
                 "insert into depot values (1), (2), (3), (4)",
@@ -131,7 +135,7 @@ class SeataAgentConstraintsIT extends IsolationFixture {
 
     @Test
     void xaStatementMayInsertTheParentOfItsRow() throws Exception {
-        assumeTrue(dialect == Dialect.MARIADB);
+        assumeTrue(dialect.hasInnoDb());
         start("xa");
         deployment.orders.execute(
                 "create table folder (id int primary key, parent int, foreign key (parent) references folder (id))");

@@ -83,7 +83,7 @@ class SeataAgentFenceIT extends FenceFixture {
 
     @Test
     void isolationLevelCannotChangeAfterTheFenceRow() throws Exception {
-        assumeTrue(dialect == Dialect.MARIADB);
+        assumeTrue(dialect.hasInnoDb());
         for (String step : List.of("isolation: " + Connection.TRANSACTION_READ_UNCOMMITTED,
                 "set session transaction isolation level read committed",
                 "set @@session.tx_isolation = 'READ-COMMITTED'")) {
@@ -168,9 +168,10 @@ class SeataAgentFenceIT extends FenceFixture {
 
     @Test
     void queryOfAWritingFunctionIsAWrite() throws Exception {
-        account.database().execute("create or replace function top_up() returns int " + (dialect == Dialect.POSTGRESQL
-                ? "language sql as $$ %s returning 1 $$"
-                : "modifies sql data begin %s; return 1; end").formatted(account.update(5)));
+        account.database().execute("drop function if exists top_up",
+                "create function top_up() returns int " + (dialect == Dialect.POSTGRESQL
+                        ? "language sql as $$ %s returning 1 $$"
+                        : "modifies sql data begin %s; return 1; end").formatted(account.update(5)));
         assertRefused("suspends its global transaction", "Fenced.onConnection", "suspend", "select top_up()", "resume");
         assertRefused("or a state has handed it", "Fenced.inBoundTask", "TCC", "select top_up()");
         assertRefused("has changed no row", "Fenced.reserving", "select top_up()",
@@ -206,9 +207,9 @@ class SeataAgentFenceIT extends FenceFixture {
 
     @Test
     void implicitCommitIsRefused() throws Exception {
-        assumeTrue(dialect == Dialect.MARIADB);
-        account.database().execute("create or replace procedure credit() " + account.update(5),
-                "create or replace procedure checkpoint() commit");
+        assumeTrue(dialect.hasInnoDb());
+        account.database().execute("drop procedure if exists credit", "create procedure credit() " + account.update(5),
+                "drop procedure if exists checkpoint", "create procedure checkpoint() commit");
         for (String step : List.of("call checkpoint()", "call: {call checkpoint()}",
                 "create table if not exists allotment (id int)", "lock tables account write", "reset query cache")) {
             assertRefused("may commit its fence", "Fenced.onConnection", account.update(5), step);
@@ -220,9 +221,10 @@ class SeataAgentFenceIT extends FenceFixture {
 
     @Test
     void listedProcedureCannotHaveATransactionOfItsOwn() throws Exception {
-        assumeTrue(dialect == Dialect.MARIADB);
-        account.database().execute("create or replace procedure post() call book()",
-                "create or replace procedure book() begin start transaction; " + account.update(5) + "; commit; end");
+        assumeTrue(dialect.hasInnoDb());
+        account.database().execute("drop procedure if exists post", "create procedure post() call book()",
+                "drop procedure if exists book",
+                "create procedure book() begin start transaction; " + account.update(5) + "; commit; end");
 
         assertRefused("begins or ends a transaction", "Fenced.onConnection", "call post()");
     }
@@ -230,10 +232,11 @@ class SeataAgentFenceIT extends FenceFixture {
     /** A deadlock has the same effect as this rollback. */
     @Test
     void procedureCannotContinueInANewTransaction() throws Exception {
-        assumeTrue(dialect == Dialect.MARIADB);
+        assumeTrue(dialect.hasInnoDb());
         account.database()
-                .execute("create or replace procedure restart() begin execute immediate 'rollback'; "
-                        + account.update(5) + "; end");
+                .execute("drop procedure if exists restart",
+                        "create procedure restart() begin execute immediate 'rollback'; "
+                                + account.update(5) + "; end");
 
         assertRefused("has ended within a procedure", "Fenced.onConnection", "call restart()");
         assertThat(account.balance()).isEqualTo(100);

@@ -53,7 +53,7 @@ class SeataAgentFenceLocksIT extends FenceFixture {
         String posting = "insert into posting values ('" + account.id() + "')";
         assertRefused("has found no row to lock", "Fenced.execute", lock, missing, posting);
         assertRefused("has found no row to lock", "Fenced.execute", missing, lock, posting);
-        if (dialect == Dialect.MARIADB) {
+        if (dialect.hasInnoDb()) {
             assertRefused("has an aggregate", "Fenced.execute", missing.replace("balance", "max(balance)"), posting);
         }
         commit("Fenced.execute", missing, "insert into account values ('" + Database.newId() + "', 0)", posting);

@@ -238,7 +238,7 @@ class SeataAgentFenceMissesIT extends FenceFixture {
 
     @Test
     void confirmCannotCatchTheFailureOfAQuery() throws Exception {
-        assumeTrue(dialect == Dialect.MARIADB, "PostgreSQL aborts the transaction");
+        assumeTrue(dialect.hasInnoDb(), "PostgreSQL aborts the transaction");
         String failing = "select absent from account where id = '" + account.id() + "' for update /* caught */";
         try (Application strict = startStrict("holdfast.agent.actionsWithOptionalUpdates=")) {
             String empty = strict.begin();

@@ -30,11 +30,12 @@ class SeataAgentFenceStorageIT extends FenceFixture {
 
     @Test
     void tryCannotWriteWhatItsFenceCannotRollBack() throws Exception {
-        assumeTrue(dialect == Dialect.MARIADB);
+        assumeTrue(dialect.hasInnoDb());
         account.database().execute("create table if not exists Legacy_Hold (id int) engine MyISAM",
                 "create or replace view legacy_holds as select * from Legacy_Hold",
                 "create table if not exists hold_request (id int)",
-                "create or replace trigger copy_hold after insert on hold_request for each row insert into Legacy_Hold values (1)");
+                "drop trigger if exists copy_hold",
+                "create trigger copy_hold after insert on hold_request for each row insert into Legacy_Hold values (1)");
 
         for (String target : List.of("Legacy_Hold", "legacy_holds", "hold_request")) {
             assertRefused("legacy_hold has the engine MyISAM", "Fenced.execute", account.update(5),
@@ -140,7 +141,7 @@ class SeataAgentFenceStorageIT extends FenceFixture {
         try (Application deployment = startDeployment("orders")) {
             String xid = shop.begin();
             deployment.scenario(xid, "MovedFence.reserve", account.update(5));
-            database.execute("create table old_fence " + (dialect == Dialect.MARIADB
+            database.execute("create table old_fence " + (dialect.hasInnoDb()
                     ? "like tcc_fence_log"
                     : "(like tcc_fence_log including all)"),
                     "insert into old_fence select * from tcc_fence_log where xid = '" + xid + "'",

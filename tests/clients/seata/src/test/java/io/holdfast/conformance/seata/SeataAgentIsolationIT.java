@@ -118,7 +118,7 @@ class SeataAgentIsolationIT extends IsolationFixture {
     @ValueSource(strings = {"at", "xa"})
     void unlockedReadsAndSearchesAreRefused(String mode) throws Exception {
         start(mode);
-        deployment.orders.execute("create or replace function total() returns bigint "
+        deployment.orders.execute("drop function if exists total", "create function total() returns bigint "
                 + (dialect == Dialect.POSTGRESQL ? "stable" : "reads sql data")
                 + " return (select sum(balance) from account)");
         for (String read : List.of(account.select(), "select total()",
@@ -375,7 +375,7 @@ class SeataAgentIsolationIT extends IsolationFixture {
     @ParameterizedTest
     @ValueSource(strings = {"at", "xa"})
     void levelCannotChangeWithinALocalTransaction(String mode) throws Exception {
-        assumeTrue(dialect == Dialect.MARIADB);
+        assumeTrue(dialect.hasInnoDb());
         start(mode);
         String change = mode.equals("at") ? READ_COMMITTED : "set session transaction isolation level read committed";
         assertRefused("would not apply to the running", "begin", "select count(*) from region", change, lock, "commit");

@@ -109,13 +109,13 @@ class SeataAgentLocalTransactionIT extends SessionFixture {
     /** The driver would report only the duplicate if a later row had a deadlock. */
     @Test
     void commitAfterAFailedBatchThrows() {
-        assumeTrue(dialect == Dialect.MARIADB);
+        assumeTrue(dialect.hasInnoDb());
         assertRefused("has aborted", "mode: TCC", "begin", "batch: insert into reserved values (71), (71)", "commit");
     }
 
     @Test
     void commitAfterADeadlockThrows() throws Exception {
-        assumeTrue(dialect == Dialect.MARIADB);
+        assumeTrue(dialect.hasInnoDb());
         Account other = deployment.orders.newAccount();
         String xid = shop.begin();
         try (Connection rival = DriverManager.getConnection(deployment.orders.url());
@@ -147,7 +147,7 @@ class SeataAgentLocalTransactionIT extends SessionFixture {
 
     @Test
     void commitAfterALockTimeoutThrows() throws Exception {
-        assumeTrue(dialect == Dialect.MARIADB);
+        assumeTrue(dialect == Dialect.MARIADB, "on MySQL, NOWAIT aborts only its statement");
         Account other = deployment.orders.newAccount();
         try (Connection rival = DriverManager.getConnection(deployment.orders.url());
                 Statement statement = rival.createStatement()) {

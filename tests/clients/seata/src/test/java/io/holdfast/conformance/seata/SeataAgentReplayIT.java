@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import java.io.File;
-import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -18,12 +16,9 @@ class SeataAgentReplayIT {
     private static final String REFUSAL = "with transactionReplay=true";
 
     private static Application launch(Server server, boolean replays) throws Exception {
-        Path driver = Path
-                .of(org.mariadb.jdbc.Driver.class.getProtectionDomain().getCodeSource().getLocation().toURI());
         String url = Dialect.MARIADB.database("DATABASE").url().replace("jdbc:mariadb:", "jdbc:mariadb:sequential:");
         return new Application(ClientVersion.SELECTED, "shop", Dialect.MARIADB, List.of(server), Application.WITH_AGENT,
-                "--class-path=" + String.join(File.pathSeparator, ClientVersion.SELECTED.classPath(),
-                        Workspace.DRIVER.toString(), driver.toString()),
+                Application.withMariaDbDriver(),
                 "driver.mode=at", "driver.url=" + url + "&transactionReplay=" + replays);
     }
 

@@ -94,7 +94,7 @@ class SeataAgentSagaFenceIT {
             "caughtException, has caught an exception of the Saga fence"})
     void mistakeOfAStepIsRefusedAndCompensated(String mistake, String reason) throws Exception {
         if (mistake.equals("myIsam")) {
-            assumeTrue(dialect == Dialect.MARIADB);
+            assumeTrue(dialect.hasInnoDb());
             account.database().execute("create table if not exists legacy_debit (amount int) engine MyISAM");
         }
         Database billing = dialect.database("billing");
@@ -404,7 +404,7 @@ class SeataAgentSagaFenceIT {
 
     @Test
     void keysThatTheCollationConfusesAreRefused() {
-        assumeTrue(dialect == Dialect.MARIADB, "PostgreSQL distinguishes them");
+        assumeTrue(dialect.hasInnoDb(), "PostgreSQL distinguishes them");
         sagaId += "a";
         call("debit", 10);
         sagaId = sagaId.toUpperCase(Locale.ROOT);

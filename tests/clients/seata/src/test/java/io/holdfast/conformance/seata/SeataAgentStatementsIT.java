@@ -103,7 +103,7 @@ class SeataAgentStatementsIT {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '^', textBlock = """
-            insert into purse (amount, id) values (abs(?), ?) | 1=902 2=801 run | does not have the inserted rows
+            insert into purse (amount, id) values (0 + ?, ?) | 1=902 2=801 run | does not have the inserted rows
             insert into purse values (?, 1) | 1=801 add 1=901 add batch | rolled back after a failed
             select * from outer_drain | run | outer_drain
             select drain() | run | function drain
@@ -147,7 +147,7 @@ class SeataAgentStatementsIT {
     @ValueSource(strings = {"select @t:=@t + amount from purse where id = 901 for update",
             "update purse set amount = (@n := @n + 1) where id = 901"})
     void assignmentThatARetryWouldRepeatIsRefused(String sql) throws SQLException {
-        assumeTrue(dialect == Dialect.MARIADB);
+        assumeTrue(dialect.hasInnoDb());
 
         refusedStatementHasNoEffectAndPreventsTheCommit(sql, "run", "user variable");
     }
@@ -179,7 +179,7 @@ class SeataAgentStatementsIT {
 
     @Test
     void limitNeedsAnOperandOfTheTypeOfItsKey() throws Exception {
-        assumeTrue(dialect == Dialect.MARIADB, "PostgreSQL does not convert the column");
+        assumeTrue(dialect.hasInnoDb(), "PostgreSQL does not convert the column");
         orders.execute("create table slip (id int primary key, code varchar(9) unique, amount int)",
                 "insert into slip values (1, '7', 10), (2, '07', 20)");
 
@@ -253,7 +253,7 @@ class SeataAgentStatementsIT {
             assertThat(orders.column("select id from shifted")).containsExactly("1");
         } else {
             assertThat(shop.scenario(shop.begin(), "AtStatements.run",
-                    "insert into purse (amount, id) values (abs(?), ?)", "1=902 2=null run"))
+                    "insert into purse (amount, id) values (0 + ?, ?)", "1=902 2=null run"))
                     .contains("does not have the inserted rows");
             assertThat(rows()).isEqualTo(ORIGINAL);
         }
@@ -261,9 +261,9 @@ class SeataAgentStatementsIT {
 
     @Test
     void lastKeyIsReadOnlyBeforeTheUndoLogReplacesIt() throws Exception {
-        assumeTrue(dialect == Dialect.MARIADB || ClientVersion.SELECTED.isAtLeast("1.7"));
+        assumeTrue(dialect.hasInnoDb() || ClientVersion.SELECTED.isAtLeast("1.7"));
         String parent = "insert into purse (amount) values (1)";
-        String child = "update purse set amount = " + (dialect == Dialect.MARIADB ? "LAST_INSERT_ID()" : "lastval()")
+        String child = "update purse set amount = " + (dialect.hasInnoDb() ? "LAST_INSERT_ID()" : "lastval()")
                 + " where id = 901";
         String xid = shop.begin();
 
@@ -292,7 +292,7 @@ class SeataAgentStatementsIT {
 
     @Test
     void insertUnderAGlobalLockGeneratesItsKey() throws Exception {
-        assumeTrue(dialect == Dialect.MARIADB || ClientVersion.SELECTED.isAtLeast("1.7"));
+        assumeTrue(dialect.hasInnoDb() || ClientVersion.SELECTED.isAtLeast("1.7"));
         assertThat(shop.scenario("", "Sessions.locked", "insert into purse (amount) values (1), (2)")).isEmpty();
         assertThat(rows()).hasSize(5);
     }

@@ -100,7 +100,7 @@ class SeataAgentTablesIT {
 
     @Test
     void valuesThatTheDriverChangesAreRefused() throws Exception {
-        assumeTrue(dialect == Dialect.MARIADB);
+        assumeTrue(dialect.hasInnoDb());
         refuses("cannot restore", table("tinyint(1)", "5"), DELETE);
         refuses("cannot restore", table("tinyint(1)", "1"), "update %s set v = 5 where id = 1");
         refuses("cannot restore", table("date", "'0000-00-00'"), DELETE);
@@ -114,7 +114,7 @@ class SeataAgentTablesIT {
 
     @Test
     void ambiguousTimeOfTheSessionIsRefused() throws Exception {
-        assumeTrue(dialect == Dialect.MARIADB);
+        assumeTrue(dialect.hasInnoDb());
         database.execute("insert into mysql.time_zone values (9000, 'N')",
                 "insert into mysql.time_zone_name values ('Shifting', 9000)",
                 "insert into mysql.time_zone_transition_type values (9000, 0, 0, 0, 'W'), (9000, 1, 3600, 1, 'S')",
@@ -130,7 +130,7 @@ class SeataAgentTablesIT {
 
     @Test
     void keysThatTheClientConfusesAreRefused() throws Exception {
-        assumeTrue(dialect == Dialect.MARIADB);
+        assumeTrue(dialect.hasInnoDb());
         database.execute("create table pairs (id varchar(9), n int, v varchar(9), primary key (id, v))",
                 "insert into pairs values ('a', 0, 'b_c'), ('a_b', 1, 'c')");
         refuses("confuses keys", "pairs", "update %s set n = 1 where n < 2");
@@ -138,7 +138,7 @@ class SeataAgentTablesIT {
 
     @Test
     void userMustSeeTriggers() throws Exception {
-        assumeTrue(dialect == Dialect.MARIADB);
+        assumeTrue(dialect.hasInnoDb());
         String table = table("int", "1");
         String update = UPDATE.replace("%s", table);
         database.execute("create user writer@'127.0.0.1'",
@@ -153,7 +153,7 @@ class SeataAgentTablesIT {
 
     @Test
     void unsignedKeysAndOnUpdateColumnsAreRestored() throws Exception {
-        assumeTrue(dialect == Dialect.MARIADB);
+        assumeTrue(dialect.hasInnoDb());
         restores(table("int", "1", "alter table %s modify id int unsigned"), UPDATE, DELETE);
         String table = table("timestamp null on update current_timestamp", "'2020-01-02 03:04:05'");
         if (ClientVersion.SELECTED.isAtLeast("1.5")) {
@@ -184,7 +184,7 @@ class SeataAgentTablesIT {
 
     @Test
     void floatOfAnAcceptedTableIsNotRounded() throws Exception {
-        assumeTrue(dialect == Dialect.MARIADB, "PostgreSQL sends all digits");
+        assumeTrue(dialect.hasInnoDb(), "PostgreSQL sends all digits");
         database.execute("alter table " + table("float", "9.99") + " rename to other");
         restores("other", DELETE);
 
@@ -204,8 +204,12 @@ class SeataAgentTablesIT {
 
     @Test
     void semiSynchronousReplicationNeedsItsWaiver() throws Exception {
-        assumeTrue(dialect == Dialect.MARIADB);
-        database.execute("set global rpl_semi_sync_master_enabled = 1");
+        assumeTrue(dialect.hasInnoDb());
+        String setting = "set global rpl_semi_sync_" + (dialect == Dialect.MYSQL ? "source" : "master") + "_enabled = ";
+        if (dialect == Dialect.MYSQL) {
+            database.execute("install plugin rpl_semi_sync_source soname 'semisync_source.so'");
+        }
+        database.execute(setting + 1);
         try {
             refuses("a failover can lose", table("int", "1"), UPDATE);
 
@@ -213,7 +217,7 @@ class SeataAgentTablesIT {
             shop = application("holdfast.agent.acceptSemiSynchronousReplication=true");
             restores(table("int", "1"), UPDATE);
         } finally {
-            database.execute("set global rpl_semi_sync_master_enabled = 0");
+            database.execute(setting + 0);
             shop.close();
             shop = application("user.timezone=" + ZONE);
         }
@@ -251,7 +255,7 @@ class SeataAgentTablesIT {
     void namesakeIsNeverConfused() throws Exception {
         String table = table("int", "1", "create table tenant.%s (id int primary key, n int, v decimal(9,2))",
                 "insert into tenant.%s values (1, 0, 1.25)");
-        if (dialect == Dialect.MARIADB || ClientVersion.SELECTED.isAtLeast("1.6")) {
+        if (dialect.hasInnoDb() || ClientVersion.SELECTED.isAtLeast("1.6")) {
             restores(table, DELETE);
         } else {
             refuses("has cached other columns", table, DELETE);
@@ -276,7 +280,7 @@ class SeataAgentTablesIT {
     @Test
     void rollbackWaitsForTheUndoTableOfItsWriter() throws Exception {
         database.execute("create table other_log " + either("like undo_log", "(like undo_log including all)"),
-                "create sequence other_log_id_seq");
+                either("do 0", "create sequence other_log_id_seq"));
         assertRollbackWaitsFor("client.undo.logTable=other_log", "its branch has used the table other_log");
     }
 
@@ -420,7 +424,7 @@ class SeataAgentTablesIT {
 
     @Test
     void updateThatRepeatsAConcurrentOneIsNoForeignWrite() throws Exception {
-        assumeTrue(dialect == Dialect.MARIADB);
+        assumeTrue(dialect.hasInnoDb());
         String table = table("int", "1");
         try (Connection other = DriverManager.getConnection(database.url());
                 Statement statement = other.createStatement()) {
@@ -465,7 +469,7 @@ class SeataAgentTablesIT {
     }
 
     private String either(String mariaDb, String postgres) {
-        return dialect == Dialect.MARIADB ? mariaDb : postgres;
+        return dialect.hasInnoDb() ? mariaDb : postgres;
     }
 
     /** Creates a table with one row. In all statements of this class, {@code %s} stands for the table. */

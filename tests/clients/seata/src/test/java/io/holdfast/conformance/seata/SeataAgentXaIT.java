@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.Statement;
-import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @MethodSource("databases")
 class SeataAgentXaIT {
 
-    private static final Map<Dialect, Application> BANKS = new EnumMap<>(Dialect.class);
+    private static final Map<Stack, Application> BANKS = new HashMap<>();
 
     private static Server server;
 
@@ -42,18 +42,27 @@ class SeataAgentXaIT {
     private final String add;
     private final String xid;
 
-    SeataAgentXaIT(Dialect dialect, String name) throws Exception {
-        this.dialect = dialect;
+    /** @param hasMariaDbDriver whether that replaces Connector/J */
+    record Stack(Dialect dialect, boolean hasMariaDbDriver) {
+
+        Application start() throws Exception {
+            String[] properties = hasMariaDbDriver
+                    ? new String[]{Application.WITH_AGENT, Application.withMariaDbDriver(),
+                            "driver.url=" + dialect.database("DATABASE").url()}
+                    : new String[]{Application.WITH_AGENT};
+            return new Application(ClientVersion.SELECTED, "bank-" + dialect + "-" + hasMariaDbDriver, dialect,
+                    List.of(server), properties);
+        }
+    }
+
+    SeataAgentXaIT(Stack stack, String name) throws Exception {
+        dialect = stack.dialect();
         this.name = name;
         database = dialect.database(name);
         database.execute("create or replace view xa_view as select * from account");
-        Application running = BANKS.get(dialect);
-        bank = running == null
-                ? new Application(ClientVersion.SELECTED, "bank-" + dialect, dialect, List.of(server),
-                        Application.WITH_AGENT,
-                        "driver.mode=none")
-                : running;
-        BANKS.put(dialect, bank);
+        Application running = BANKS.get(stack);
+        bank = running == null ? stack.start() : running;
+        BANKS.put(stack, bank);
         bank.scenario("", "XaScripts.use", name);
         account = database.newAccount();
         add = account.update(1);
@@ -61,7 +70,12 @@ class SeataAgentXaIT {
     }
 
     static Stream<Arguments> databases() {
-        return Dialect.selected().flatMap(each -> Stream.of("orders", "billing").map(name -> Arguments.of(each, name)));
+        // Older clients have no dialect for MariaDB's driver.
+        return Dialect.selected()
+                .flatMap(each -> each == Dialect.MARIADB && ClientVersion.SELECTED.isAtLeast("2.0")
+                        ? Stream.of(new Stack(each, false), new Stack(each, true))
+                        : Stream.of(new Stack(each, false)))
+                .flatMap(each -> Stream.of("orders", "billing").map(name -> Arguments.of(each, name)));
     }
 
     @BeforeAll
@@ -106,22 +120,23 @@ class SeataAgentXaIT {
 
     @Test
     void caughtLockTimeoutPreventsTheCommit() throws Exception {
-        assumeTrue(dialect == Dialect.MARIADB);
+        assumeTrue(dialect.hasInnoDb());
         Account other = database.newAccount();
         try (Connection rival = DriverManager.getConnection(database.url());
                 Statement statement = rival.createStatement()) {
             rival.setAutoCommit(false);
             statement.execute(other.update(1));
             assertThat(run("open", "begin", add, other.select() + " for update nowait", "commit", "close"))
-                    .contains("Lock wait timeout");
+                    .containsAnyOf("Lock wait timeout", "NOWAIT is set");
         }
         assertVetoed("has left a part of an XA branch undone");
     }
 
     @Test
     void caughtStatementTimeoutPreventsTheCommit() throws Exception {
-        assumeTrue(dialect == Dialect.MARIADB);
-        assertThat(run("open", "begin", add, "timeOut", "commit", "close")).contains("due to timeout");
+        assumeTrue(dialect.hasInnoDb());
+        assertThat(run("open", "begin", add, "timeOut", "commit", "close")).containsAnyOf("due to timeout",
+                "max_statement_time exceeded");
         assertVetoed("has left a part of an XA branch undone");
     }
 
@@ -206,7 +221,7 @@ class SeataAgentXaIT {
     @Test
     void launcherCommitsBeforeItCloses() throws Exception {
         // PostgreSQL would need a second connection for phase 2.
-        assumeTrue(dialect == Dialect.MARIADB);
+        assumeTrue(dialect.hasInnoDb());
         run("open", add, add);
         assertCommits(102);
         assertThat(run("close")).isEmpty();
@@ -305,7 +320,7 @@ class SeataAgentXaIT {
 
     @Test
     void serializableIsRefusedWhereThePrepareReleasesItsLocks() throws Exception {
-        assumeTrue(dialect == Dialect.MARIADB);
+        assumeTrue(dialect.hasInnoDb());
         run("open", "serializable", "begin", add, "commit", "repeatableRead", "close");
         assertVetoed("could not be prepared");
     }
@@ -339,8 +354,8 @@ class SeataAgentXaIT {
 
     @Test
     void engineWithoutTransactionsIsRefused() throws Exception {
-        assumeTrue(dialect == Dialect.MARIADB);
-        database.execute("create table xa_direct (id int) engine = MyISAM");
+        assumeTrue(dialect.hasInnoDb());
+        database.execute("drop table if exists xa_direct", "create table xa_direct (id int) engine = MyISAM");
         run("open", add, "insert into `xa_direct` values (1)", "close");
         assertVetoed("engine MyISAM");
         assertThat(database.column("select id from xa_direct")).isEmpty();
@@ -348,9 +363,10 @@ class SeataAgentXaIT {
 
     @Test
     void indirectWriteWithoutTransactionsIsRefused() throws Exception {
-        assumeTrue(dialect == Dialect.MARIADB);
-        database.execute(
-                "create table xa_indirect (id int) engine = " + (database.name().equals("orders") ? "MyISAM" : "Aria"),
+        assumeTrue(dialect.hasInnoDb());
+        database.execute("drop table if exists xa_indirect, xa_source",
+                "create table xa_indirect (id int) engine = "
+                        + (dialect == Dialect.MARIADB && name.equals("billing") ? "Aria" : "MyISAM"),
                 "create table xa_source (id int)",
                 "create trigger xa_copy after insert on xa_source for each row insert into xa_indirect values (1)");
         run("open", add, "insert into xa_source values (1)", "close");
@@ -360,8 +376,8 @@ class SeataAgentXaIT {
 
     @Test
     void writeAfterAChangeOfTheEngineIsReported() throws Exception {
-        assumeTrue(dialect == Dialect.MARIADB);
-        database.execute("create table xa_converted (id int)");
+        assumeTrue(dialect == Dialect.MARIADB, "MySQL rejects this write");
+        database.execute("drop table if exists xa_converted", "create table xa_converted (id int)");
         String earlier = bank.begin();
         assertThat(bank.scenario(earlier, "XaScripts.run", "open", "insert into xa_converted values (1)", "close"))
                 .isEmpty();
@@ -373,15 +389,16 @@ class SeataAgentXaIT {
 
     @Test
     void sharedLockIsRefused() throws Exception {
-        assumeTrue(dialect == Dialect.MARIADB);
+        assumeTrue(dialect.hasInnoDb());
         run("open", add, account.select() + " lock in share mode", "close");
         assertVetoed("Use FOR UPDATE");
     }
 
     @Test
     void storedFunctionIsAccepted() throws Exception {
-        assumeTrue(dialect == Dialect.MARIADB);
-        database.execute("create function xa_one() returns int deterministic return 1");
+        assumeTrue(dialect.hasInnoDb());
+        database.execute("drop function if exists xa_one",
+                "create function xa_one() returns int deterministic return 1");
         assertThat(run("open", "begin", add, "select xa_one(), convert_tz(now(), 'UTC', 'CET')", "commit", "close"))
                 .isEmpty();
         assertCommits(101);
@@ -425,7 +442,7 @@ class SeataAgentXaIT {
 
     @Test
     void queryWithinAWriteNeedsAnExclusiveLock() throws Exception {
-        assumeTrue(dialect == Dialect.MARIADB);
+        assumeTrue(dialect == Dialect.MARIADB, "MySQL rejects a query of the written table");
         String conditional = add + " and exists (" + database.newAccount().select();
 
         assertThat(run("open", conditional + " for update)")).isEmpty();
@@ -444,9 +461,9 @@ class SeataAgentXaIT {
     /** {@link #nextUserOfThePoolKeepsItsWrite} fails if the session stays in the other schema. */
     @Test
     void sessionThatHasLostItsResetIsNotReused() throws Exception {
-        String reset = dialect == Dialect.MARIADB ? "use " + database.name() : "set search_path = public";
+        String reset = dialect.hasInnoDb() ? "use " + database.name() : "set search_path = public";
 
-        run("open", dialect == Dialect.MARIADB ? "use information_schema" : "otherSchema", "select missing", reset,
+        run("open", dialect.hasInnoDb() ? "use information_schema" : "otherSchema", "select missing", reset,
                 "close");
         assertVetoed("auto-commit statement has failed");
     }
@@ -455,7 +472,7 @@ class SeataAgentXaIT {
     @ValueSource(strings = {"update xa_view set balance = 0",
             "insert into account select concat(id, 'x'), 1 from xa_view for update", "call xa_place()"})
     void viewsAndProceduresAreRefused(String sql) throws Exception {
-        assumeTrue(dialect == Dialect.MARIADB);
+        assumeTrue(dialect.hasInnoDb());
 
         run("open", add, sql, "close");
         assertVetoed("can hide shared locks");
@@ -478,7 +495,7 @@ class SeataAgentXaIT {
 
     @Test
     void namedLockIsRefused() throws Exception {
-        run("open", add, dialect == Dialect.MARIADB ? "select get_lock('a', 1)" : "select pg_advisory_lock(1)",
+        run("open", add, dialect.hasInnoDb() ? "select get_lock('a', 1)" : "select pg_advisory_lock(1)",
                 "close");
         assertVetoed("a named lock");
     }
@@ -544,7 +561,7 @@ class SeataAgentXaIT {
 
     @Test
     void autoCommitCannotBeDisabledForTheNextUser() throws Exception {
-        assumeTrue(dialect == Dialect.MARIADB);
+        assumeTrue(dialect.hasInnoDb());
         assertThat(run("open", "begin", "set @@session.autocommit = 0", add, "rollback", "close"))
                 .contains("would outlast");
         assertVetoed("would outlast");

@@ -67,7 +67,7 @@ class SeataColumnTypesIT {
     }
 
     private static void rollBack(Deployment deployment, Dialect dialect, Column column) throws Exception {
-        boolean isMariaDb = dialect == Dialect.MARIADB;
+        boolean isMariaDb = dialect.hasInnoDb();
         Database database = deployment.orders;
         String table = "of" + column.type().replaceAll("\\W", "");
         database.execute("create table " + table + " (id int primary key, v " + column.type() + ")"

@@ -59,7 +59,7 @@ class SeataRowLocksIT {
     // Scenario 14
     @Test
     void compositeKeyLocksOneRow() throws Exception {
-        assumeTrue(dialect == Dialect.MARIADB || ClientVersion.SELECTED.isAtLeast("1.5"),
+        assumeTrue(dialect.hasInnoDb() || ClientVersion.SELECTED.isAtLeast("1.5"),
                 "older clients support composite keys only on MySQL");
         String hall = Database.newId();
         orders.execute("insert into seat values ('" + hall + "', 1, 10), ('" + hall + "', 2, 10)");
@@ -198,7 +198,7 @@ class SeataRowLocksIT {
 
     @Test
     void binaryKeyIsLocked() throws Exception {
-        assumeTrue(dialect == Dialect.MARIADB, "the statements are those of MariaDB");
+        assumeTrue(dialect.hasInnoDb(), "the statements are those of MariaDB");
         orders.execute("create table wallet (id binary(2) primary key, owner int, balance int)");
         orders.execute("insert into wallet values (x'01fe', 1, 100)");
         Step deposit = Step.at(orders, "update wallet set balance = balance + 1 where owner = 1");

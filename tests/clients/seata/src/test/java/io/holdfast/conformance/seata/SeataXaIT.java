@@ -70,7 +70,7 @@ class SeataXaIT {
 
         assertThat(bank.rollback(xid)).isEqualTo("Rollbacked");
         assertThat(deployment.server.output().contains(xid + ":late:"))
-                .isEqualTo(dialect == Dialect.MARIADB && !ClientVersion.SELECTED.isAtLeast("1.5"));
+                .isEqualTo(dialect.hasInnoDb() && !ClientVersion.SELECTED.isAtLeast("1.5"));
 
         assertEndedWith(100, 100);
     }
