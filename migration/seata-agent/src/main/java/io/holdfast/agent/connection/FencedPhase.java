@@ -10,7 +10,7 @@ enum FencedPhase {
     CONFIRM("the phase 2", Submitter.FENCED_PHASE_TWO, Waiver.EMPTY_CONFIRM),
     CANCEL("the phase 2", Submitter.FENCED_PHASE_TWO, Waiver.EMPTY_CANCEL),
     STEP("the work", Submitter.SAGA_STEP, Waiver.EMPTY_TRY),
-    COMPENSATION("the compensation", Submitter.FENCED_PHASE_TWO, Waiver.EMPTY_CANCEL);
+    COMPENSATION("the compensation", Submitter.SAGA_STEP, Waiver.EMPTY_CANCEL);
 
     final Submitter submitter;
     /** Lists the methods that may succeed without a write. */
@@ -25,7 +25,7 @@ enum FencedPhase {
 
     /** Whether it completes or undoes earlier work, and thus cannot decline. */
     boolean isSecond() {
-        return submitter == Submitter.FENCED_PHASE_TWO;
+        return this != TRY && this != STEP;
     }
 
     boolean isOfSaga() {

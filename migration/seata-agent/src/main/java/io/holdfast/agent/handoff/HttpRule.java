@@ -92,8 +92,9 @@ public final class HttpRule {
     /** The xid does not help, because a Saga undoes nothing by itself. */
     private static <E extends Exception> void refuseInSagaStep(Origin origin, String call, Function<String, E> refusal)
             throws E {
-        String reason = call + " would survive a rollback of the Saga fence, which then skips the compensation."
-                + " Give the call a state of its own with an idempotency key, and list that in "
+        String reason = call
+                + " would survive a rollback of the Saga fence, which also skips the compensation of work that has not committed."
+                + " Give the call a state of its own with an idempotency key, always send its compensation, and list both in "
                 + Waiver.NO_FENCE.property() + ". If it only reads, list the host in "
                 + Waiver.UNMANAGED_HOSTS.property();
         if (origin.veto(reason)) {

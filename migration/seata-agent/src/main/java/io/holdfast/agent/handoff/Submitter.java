@@ -14,7 +14,7 @@ public enum Submitter {
     HANDOVER,
     FENCED_TRY,
     FENCED_PHASE_TWO,
-    /** The work within the Saga fence. Its compensation counts as a phase 2. */
+    /** The work or the compensation within the Saga fence, which can skip or roll back either. */
     SAGA_STEP,
     /** A state, a Saga action or its compensation, outside the fence. It may call other services, but neither it nor its tasks may write. */
     STATE;

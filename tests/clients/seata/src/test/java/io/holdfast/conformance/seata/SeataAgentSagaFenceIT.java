@@ -123,7 +123,7 @@ class SeataAgentSagaFenceIT {
     @ParameterizedTest
     @CsvSource({"noWrite, has written nothing", "ignoredCount, changed no row", "batch, changed no row",
             "savepoint, rolled back to a savepoint", "caughtRefusal, is read without a lock",
-            "ignoredTask, has handed it to another thread"})
+            "ignoredTask, has handed it to another thread", "payout, always send its compensation"})
     void mistakeOfACompensationLeavesItPending(String mistake, String reason) throws Exception {
         call("debit", 40);
 
