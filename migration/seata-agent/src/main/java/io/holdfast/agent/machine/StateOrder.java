@@ -4,13 +4,15 @@ import io.holdfast.agent.hook.Members;
 import java.util.Comparator;
 import java.util.Date;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 
 /**
- * The order in which a definition runs its states. The log orders equal start times by ids, which are random unless the states were registered.
- * Immutable.
+ * The order in which a definition runs its states. The log orders them by their start times, although a clock can go back or differ between
+ * processes, and equal times by ids, which are random unless the states were registered. Immutable.
  */
 final class StateOrder {
 
@@ -33,6 +35,11 @@ final class StateOrder {
 
     /** Sorts the states of a loaded instance. Returns false if the definition does not determine their order. */
     boolean restore(List<?> states) {
+        if (isOnePass(states)) {
+            Map<Object, Integer> retries = countRetries(states);
+            states.sort(Comparator.comparingInt(this::positionOf).thenComparing(state -> retries.get(idOf(state))));
+            return true;
+        }
         if (states.stream().allMatch(EngineSettings::isRegistered)) {
             return true;
         }
@@ -47,6 +54,30 @@ final class StateOrder {
         return true;
     }
 
+    /** Whether only retries and compensations repeat a name, as in any supported definition. */
+    private boolean isOnePass(List<?> states) {
+        Set<String> names = new HashSet<>();
+        return states.stream().noneMatch(this::isUnordered) && states.stream()
+                .filter(state -> !isCompensation(state) && retriedIdOf(state).isEmpty())
+                .allMatch(state -> names.add(nameOf(state)));
+    }
+
+    /** The number of each attempt, by its id. */
+    private static Map<Object, Integer> countRetries(List<?> states) {
+        Map<Object, String> retried = new HashMap<>();
+        states.forEach(state -> retried.put(idOf(state), retriedIdOf(state)));
+        Map<Object, Integer> counts = new HashMap<>();
+        for (Object id : retried.keySet()) {
+            // An engine that overwrites its attempts can name a state as its own predecessor.
+            Set<Object> chain = new HashSet<>();
+            for (Object attempt = id; retried.containsKey(attempt) && chain.add(attempt);) {
+                attempt = retried.get(attempt);
+            }
+            counts.put(id, chain.size());
+        }
+        return counts;
+    }
+
     private boolean isUnordered(Object state) {
         return !isCompensation(state) && !successorCounts.containsKey(nameOf(state));
     }
@@ -57,6 +88,15 @@ final class StateOrder {
 
     private static long startOf(Object state) {
         return ((Date) Members.get(state, "getGmtStarted")).getTime();
+    }
+
+    private static Object idOf(Object state) {
+        return Members.get(state, "getId");
+    }
+
+    /** Empty for a first attempt. */
+    private static String retriedIdOf(Object state) {
+        return Objects.toString(Members.call(state, "getStateIdRetriedFor"), "");
     }
 
     private static String nameOf(Object state) {

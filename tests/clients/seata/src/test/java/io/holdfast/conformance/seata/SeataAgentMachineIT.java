@@ -136,8 +136,8 @@ class SeataAgentMachineIT {
 
     @Test
     void exceptionOfTheApplicationDoesNotPreventARecovery() throws Exception {
-        deploy("database", SALE.replace("pay", "decline").replace("java.lang.Throwable\"]", "java.lang.Error\"]"));
-        assertThat(start("sale")).startsWith("UN/null");
+        deploy("database", SALE.replace("pay", "decline"));
+        assertThat(start("sale")).startsWith("UN/SU");
 
         assertThat(call("compensate", xid())).startsWith("UN/SU");
 

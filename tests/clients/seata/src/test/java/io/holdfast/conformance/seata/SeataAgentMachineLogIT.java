@@ -162,6 +162,37 @@ class SeataAgentMachineLogIT {
     }
 
     @Test
+    void statesAreCompensatedInReverseAlthoughTheClockHasGoneBack() throws Exception {
+        assertThat(start("")).startsWith("SU/null");
+        String xid = stored("id").getFirst();
+        database.execute(
+                "update seata_state_inst set gmt_started = '2020-01-01' where name = 'Pay' and machine_inst_id = '"
+                        + xid + "'");
+
+        assertThat(shop.scenario("", "Machines.compensate", xid)).startsWith("SU/SU");
+
+        assertThat(order.effects()).containsExactly("reserve", "pay", "refund", "release");
+    }
+
+    @Test
+    void recoveryContinuesAfterTheLastAttemptAlthoughTheClockHasGoneBack() throws Exception {
+        assertThat(start("")).startsWith("SU/null");
+        String xid = stored("id").getFirst();
+        String payments = " where name = 'Pay' and machine_inst_id = '" + xid + "'";
+        String first = database.column("select id from seata_state_inst" + payments).getFirst();
+        database.execute("update seata_state_machine_inst set status = 'UN' where id = '" + xid + "'",
+                "update seata_state_inst set status = 'UN', gmt_started = '2020-01-02'" + payments,
+                "insert into seata_state_inst (machine_inst_id, id, name, type, status, is_for_update, state_id_retried_for, gmt_started, gmt_end)"
+                        + " select machine_inst_id, concat(id, '.1'), name, type, status, is_for_update, id, '2020-01-01', gmt_end from seata_state_inst"
+                        + payments);
+
+        assertThat(shop.scenario("", "Machines.forward", xid)).startsWith("SU/null");
+
+        assertThat(database.column("select id from seata_state_inst" + payments))
+                .containsExactlyInAnyOrder(first, first + ".1", first + ".2");
+    }
+
+    @Test
     void changedEndIsNotStored() throws Exception {
         assertThatThrownBy(() -> start("票")).hasMessageContaining("end_params would change");
 
