@@ -109,7 +109,8 @@ final class Write {
         for (List<Cell> row : Image.before(undoItem).rows()) {
             if (kind == Kind.UPDATE) {
                 shape.requireAutoUpdatedIn(row);
-            } else if (kind == Kind.DELETE) {
+            } else {
+                // An insertion of 0 generates a key, so its image would be that of an older row.
                 stored.requireInsertable(row);
             }
             // The rollback of an insert sends only the key.

@@ -99,6 +99,14 @@ class SeataAgentTablesIT {
     }
 
     @Test
+    void insertionOfZeroIsNotTakenForTheRowWithThatKey() throws Exception {
+        assumeTrue(dialect.hasInnoDb());
+        String table = table("int", "1", "alter table %s modify id int auto_increment", "update %s set id = 0");
+
+        refuses("cannot restore", table, "insert into %s (id, n, v) values (0, 0, 2)");
+    }
+
+    @Test
     void valuesThatTheDriverChangesAreRefused() throws Exception {
         assumeTrue(dialect.hasInnoDb());
         refuses("cannot restore", table("tinyint(1)", "5"), DELETE);
@@ -106,10 +114,16 @@ class SeataAgentTablesIT {
         refuses("cannot restore", table("date", "'0000-00-00'"), DELETE);
         refuses("cannot restore", table("timestamp", "'0000-00-00'"), DELETE);
         refuses("cannot restore", table("int unsigned", "4000000000"), DELETE);
-        refuses("cannot restore", table("bigint unsigned", "18446744073709551615"), DELETE);
         refuses("cannot restore", table("int auto_increment unique", "1", "update %s set v = 0"), DELETE);
-        // MySQL's driver sends no fractions to MariaDB 10.
-        refuses("cannot restore", table("timestamp(6)", "'2027-01-02 03:04:05.123456'"), DELETE);
+        // Connector/J 8 changes the first, and sends no fractions to MariaDB 10.
+        for (String table : List.of(table("bigint unsigned", "18446744073709551615"),
+                table("timestamp(6)", "'2027-01-02 03:04:05.123456'"))) {
+            if (dialect == Dialect.MYSQL) {
+                restores(table, DELETE);
+            } else {
+                refuses("cannot restore", table, DELETE);
+            }
+        }
     }
 
     @Test
