@@ -1,13 +1,11 @@
 package io.holdfast.agent.sql;
 
-import io.holdfast.agent.hook.Seata;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
 import java.sql.SQLException;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,16 +29,13 @@ public final class CatalogConnection implements AutoCloseable {
     }
 
     public static CatalogConnection of(Connection own) throws SQLException {
-        Optional<SideConnections.Opener> opener = isInUse() || !mayFixSnapshot(own)
-                ? Optional.empty()
-                : SideConnections.openerOf(own);
-        if (!opener.isPresent()) {
+        if (isInUse() || !hasInnoDbCatalog(own.getMetaData())) {
             return new CatalogConnection(own, null);
         }
         IS_IN_USE.set(true);
         CatalogConnection result = null;
         try {
-            result = borrow(own, opener.get());
+            result = borrow(own);
             return result;
         } finally {
             IS_IN_USE.set(result != null && result.pool != null);
@@ -52,24 +47,25 @@ public final class CatalogConnection implements AutoCloseable {
         return IS_IN_USE.get();
     }
 
-    /** An XA branch leaves auto-commit on. */
-    private static boolean mayFixSnapshot(Connection own) throws SQLException {
-        DatabaseMetaData server = own.getMetaData();
+    private static boolean hasInnoDbCatalog(DatabaseMetaData server) throws SQLException {
         return server.getDatabaseProductName().equals("MySQL")
                 && server.getDatabaseMajorVersion() >= FIRST_VERSION_WITH_INNODB_CATALOG
-                && !server.getDatabaseProductVersion().contains("MariaDB")
-                && (!own.getAutoCommit() || Seata.mode() == Seata.Mode.XA);
+                && !server.getDatabaseProductVersion().contains("MariaDB");
     }
 
-    private static CatalogConnection borrow(Connection own, SideConnections.Opener opener) throws SQLException {
+    /** Auto-commit proves nothing, because XA and {@code START TRANSACTION} leave it on. */
+    private static CatalogConnection borrow(Connection own) throws SQLException {
         List<String> session = Queries.read(own, SESSION, Collections.emptyList()).get(0);
         if (session.get(0).startsWith("READ-")) {
             return new CatalogConnection(own, null);
         }
+        MysqlConnection original = MysqlConnection.of(own).orElseThrow(() -> new SQLException(
+                "Holdfast agent: " + own.getClass().getName()
+                        + " hides its driver, with which the agent has to read MySQL's catalog. Remove that wrapper, or use READ COMMITTED"));
         // The parameters of a URL can change the metadata that its driver reports.
         SideConnections pool = SideConnections
                 .of(Arrays.asList(own.getMetaData().getURL(), session.get(1), session.get(2)));
-        return new CatalogConnection(pool.borrow(opener, session.get(3), session.get(4)), pool);
+        return new CatalogConnection(pool.borrow(original, session.get(3), session.get(4)), pool);
     }
 
     @Override

@@ -1,13 +1,11 @@
 package io.holdfast.agent.sql;
 
-import io.holdfast.agent.hook.Members;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedDeque;
@@ -21,12 +19,6 @@ import java.util.logging.Logger;
  * transactions that hold all others. Thread-safe.
  */
 final class SideConnections {
-
-    /** Opens a connection with the address, the credentials and the settings of another. */
-    @FunctionalInterface
-    interface Opener {
-        Connection open() throws SQLException;
-    }
 
     /** Each inspection is brief, and its result is cached. */
     private static final int MAX_CONNECTIONS = 4;
@@ -53,46 +45,15 @@ final class SideConnections {
         return pool;
     }
 
-    /** Empty for a connection that hides its driver. */
-    static Optional<Opener> openerOf(Connection wrapped) throws SQLException {
-        Connection connection = wrapped.unwrap(Connection.class);
-        if (Members.has(connection, "getActiveMySQLConnection")) {
-            Object active = Members.get(connection, "getActiveMySQLConnection");
-            // Connector/J 5 lacks that field.
-            return Optional.of(() -> (Connection) (Members.has(active, "origHostInfo")
-                    ? Members.get(active.getClass(), "getInstance", Members.field(active, "origHostInfo"))
-                    : Members.get(active, "duplicate")));
-        }
-        switch (connection.getClass().getName()) {
-            case "org.mariadb.jdbc.Connection" :
-                return Optional.of(() -> (Connection) Members.get(mariaDbDriverOf(connection), "connect",
-                        Members.field(connection, "conf")));
-            case "org.mariadb.jdbc.MariaDbConnection" :
-                return Optional.of(() -> (Connection) Members.get(connection.getClass(), "newConnection",
-                        Members.get(Objects.requireNonNull(Members.field(connection, "protocol")), "getUrlParser"),
-                        null));
-            default :
-                return Optional.empty();
-        }
-    }
-
-    private static Class<?> mariaDbDriverOf(Connection connection) throws SQLException {
-        try {
-            return Class.forName("org.mariadb.jdbc.Driver", true, connection.getClass().getClassLoader());
-        } catch (ClassNotFoundException e) {
-            throw new SQLException(e);
-        }
-    }
-
     /** @param roles as {@code current_role()} lists them. They decide what the catalog shows */
-    Connection borrow(Opener opener, String roles, String database) throws SQLException {
+    Connection borrow(MysqlConnection original, String roles, String database) throws SQLException {
         acquirePermit();
         Connection connection = null;
         try {
             connection = idle.pollFirst();
             if (connection == null || !connection.isValid(TIMEOUT_SECONDS)) {
                 Optional.ofNullable(connection).ifPresent(SideConnections::close);
-                connection = opener.open();
+                connection = original.openAnother();
                 connection.setAutoCommit(true);
             }
             adopt(connection, roles, database);

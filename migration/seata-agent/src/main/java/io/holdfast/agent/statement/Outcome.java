@@ -2,8 +2,10 @@ package io.holdfast.agent.statement;
 
 import io.holdfast.agent.hook.Members;
 import io.holdfast.agent.hook.Seata;
+import io.holdfast.agent.sql.MysqlConnection;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
+import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -90,9 +92,10 @@ final class Outcome {
     }
 
     /** The drivers of MySQL and MariaDB can be set to count only changed rows. */
-    boolean countsMatchedRows() {
-        Object source = Members.get(Members.get(statementProxy(), "getConnectionProxy"), "getDataSourceProxy");
-        return !String.valueOf(Members.field(source, "jdbcUrl")).contains("useAffectedRows=true");
+    boolean countsMatchedRows() throws SQLException {
+        Object proxy = Members.get(statementProxy(), "getConnectionProxy");
+        return table.isPostgres || MysqlConnection.of((Connection) Members.get(proxy, "getTargetConnection"))
+                .filter(connection -> !connection.countsOnlyChangedRows()).isPresent();
     }
 
     private Object statementProxy() {

@@ -311,7 +311,8 @@ class SeataAgentAtTablesIT {
                 ? "create procedure %s() language plpgsql as $$ begin %s; end $$"
                 : "create procedure %s() begin %s; end";
         database.execute(form.formatted("sweep", "delete from " + table),
-                form.formatted("build", (isPostgres ? "execute" : "execute immediate") + " 'select 1'"));
+                form.formatted("build",
+                        isPostgres ? "execute 'select 1'" : "prepare built from 'select 1'; execute built"));
         String xid = writeUndecided();
 
         assertThat(outside(reader, "call sweep()")).contains("through sweep depends on rows of the AT table " + table);
@@ -359,7 +360,7 @@ class SeataAgentAtTablesIT {
 
     @Test
     void diagnosticsDoNotHideAView() throws Exception {
-        assumeTrue(dialect.hasInnoDb());
+        assumeTrue(dialect == Dialect.MARIADB, "on MySQL, a query of the driver resets ROW_COUNT()");
         database.execute("create view " + table + "_view as " + read, "create table " + table + "_log (n int)");
         String xid = writeUndecided();
         String log = "insert into " + table + "_log values ";

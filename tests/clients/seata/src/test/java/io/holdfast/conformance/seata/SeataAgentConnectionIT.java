@@ -5,8 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.Statement;
 import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -298,6 +302,32 @@ class SeataAgentConnectionIT extends SessionFixture {
         shop.rollback(holder);
         assertCommits(write);
         assertThat(account.balance()).isEqualTo(101);
+    }
+
+    /** The unchanged row of the before image and the changed row that it lacks give equal counts. */
+    @Test
+    void countOfChangedRowsIsRecognizedInThePropertiesOfAPool() throws Exception {
+        assumeTrue(dialect.hasInnoDb());
+        Database orders = deployment.orders;
+        orders.execute("create table task (id int primary key, owner int, done int)",
+                "insert into task values (1, 1, 0), (5, 7, 1)");
+        try (Application counting = deployment.start("counting", Application.WITH_AGENT, "driver.mode=at",
+                "driver.countsAffectedRows=true");
+                Connection rival = DriverManager.getConnection(orders.url());
+                Statement statement = rival.createStatement()) {
+            rival.setAutoCommit(false);
+            statement.execute("select id from task where id = 5 for update");
+            CompletableFuture<String> update = CompletableFuture.supplyAsync(() -> counting.scenario(counting.begin(),
+                    "Sessions.proxied", "set transaction isolation level read committed", "begin",
+                    "update task set done = 1 where owner = 7", "commit"));
+            eventually(() -> assertThat(orders.column("select time from information_schema.processlist"
+                    + " where time > 0 and info like 'select%from task%for update'")).isNotEmpty());
+            statement.execute("update task set owner = 7 where id = 1");
+            rival.commit();
+
+            assertThat(update.join()).contains("rows of the undo log may be others");
+            assertThat(orders.column("select done from task where id = 1")).containsExactly("0");
+        }
     }
 
     @Test
