@@ -4,6 +4,7 @@ import java.io.Serializable;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.math.BigDecimal;
+import java.sql.DatabaseMetaData;
 import java.time.LocalDate;
 import java.util.HashSet;
 import java.util.List;
@@ -61,6 +62,7 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.jdbc.support.JdbcUtils;
 import org.springframework.jdbc.support.incrementer.MySQLMaxValueIncrementer;
 import org.springframework.orm.jpa.JpaTransactionManager;
 import org.springframework.orm.jpa.SharedEntityManagerCreator;
@@ -232,7 +234,8 @@ final class Entities {
                 .addAnnotatedClass(LoosePouch.class).addAnnotatedClass(Voucher.class)
                 .setProperty("hibernate.cache.use_second_level_cache", "false")
                 .setProperty("hibernate.jdbc.batch_size", "10");
-        if (System.getProperty("driver.url").startsWith("jdbc:mysql")) {
+        if (JdbcUtils.extractDatabaseMetaData(source, DatabaseMetaData::getDatabaseProductVersion)
+                .contains("MariaDB")) {
             configuration.setProperty("hibernate.dialect", "org.hibernate.dialect.MariaDBDialect");
         }
         configuration.getProperties().put("hibernate.connection.datasource", source);

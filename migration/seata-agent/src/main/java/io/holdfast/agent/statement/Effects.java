@@ -2,6 +2,7 @@ package io.holdfast.agent.statement;
 
 import io.holdfast.agent.cache.SqlCache;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -35,6 +36,7 @@ final class Effects {
             .compile("\\b(for\\s+(no\\s+)?(key\\s+)?(update|share)|lock\\s+in\\s+share)\\b");
     private static final Pattern WRITE = Pattern.compile("(?<![.\\w])(into|update|delete)\\b");
     private static final String SUPPORTED = "AT supports SELECT, and INSERT ... VALUES, UPDATE and DELETE on one table, without WITH, IGNORE or an upsert";
+    private static final List<ForMode> EXCLUSIVE = Arrays.asList(ForMode.UPDATE, ForMode.NO_KEY_UPDATE);
     /** Beyond it, the time of the complete grammar is exponential. */
     private static final int MAX_COMPLEX_DEPTH = 6;
     private static final SqlCache<Effect> CACHE = new SqlCache<>((sql, isPostgres) -> of(new SqlText(sql, isPostgres)));
@@ -89,10 +91,10 @@ final class Effects {
 
     private static Effect lockingRead(@Nullable Statement statement) {
         PlainSelect select = statement instanceof PlainSelect ? (PlainSelect) statement : null;
-        if (select == null || select.getForMode() != ForMode.UPDATE || !(select.getFromItem() instanceof Table)
+        if (select == null || !EXCLUSIVE.contains(select.getForMode()) || !(select.getFromItem() instanceof Table)
                 || !isEmpty(select.getJoins()) || !isEmpty(select.getWithItemsList())) {
             throw new Unverifiable(
-                    "only SELECT ... FOR UPDATE on one table, in standard SQL, waits for global locks. With JPA, use a native query");
+                    "only SELECT ... FOR UPDATE on one table, in standard SQL, waits for global locks. With JPA, lock an entity without joins");
         }
         requireUnqualified((Table) select.getFromItem());
         return new Effect.LockingRead(new Condition(select.getWhere(),

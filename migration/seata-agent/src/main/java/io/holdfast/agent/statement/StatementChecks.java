@@ -6,7 +6,6 @@ import io.holdfast.agent.hook.Hook;
 import io.holdfast.agent.hook.Members;
 import io.holdfast.agent.hook.Seata;
 import io.holdfast.agent.protocol.Veto;
-import io.holdfast.agent.sql.Lexer;
 import io.holdfast.agent.sql.Tokens;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -56,7 +55,7 @@ public final class StatementChecks {
                 }),
                 step("PlainExecutor", "execute", (execution, call) -> execution.beforePlainRead()),
                 around("SelectForUpdateExecutor", "doExecute", Execution::beforeLockingRead),
-                Hook.onSeata("rm.datasource.sql.SQLVisitorFactory", "get", StatementChecks::removeComments),
+                Hook.onSeata("rm.datasource.sql.SQLVisitorFactory", "get", StatementChecks::beforeParsing),
                 around("AbstractDMLBaseExecutor", "executeAutoCommitFalse", Execution::beforeWrite),
                 step("BaseTransactionalExecutor", "prepareUndoLog",
                         (execution, call) -> execution.recordImages(call.argument(0), call.argument(1))));
@@ -81,15 +80,10 @@ public final class StatementChecks {
         return () -> afterKeys(call);
     }
 
-    /** The client prints some comments without their delimiters, as part of its own queries. */
-    private static @Nullable Completion removeComments(Call parsing) {
-        String sql = (String) parsing.arguments()[0];
-        if (sql != null && (sql.contains("/*") || sql.contains("--") || sql.contains("#"))) {
-            StringBuilder code = new StringBuilder();
-            for (Lexer lexer = new Lexer(sql, "postgresql".equals(parsing.arguments()[1])); lexer.next();) {
-                code.append(lexer.kind() == Lexer.Kind.COMMENT ? " " : lexer.text());
-            }
-            parsing.arguments()[0] = code.toString();
+    private static @Nullable Completion beforeParsing(Call call) {
+        String sql = (String) call.arguments()[0];
+        if (sql != null) {
+            call.arguments()[0] = ParserInput.of(sql, "postgresql".equals(call.arguments()[1]));
         }
         return null;
     }

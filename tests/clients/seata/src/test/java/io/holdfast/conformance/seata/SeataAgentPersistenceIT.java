@@ -28,6 +28,8 @@ class SeataAgentPersistenceIT {
 
     private static final String OVERWRITE = "Hibernate would overwrite that";
     private static final String STALE = "Hibernate would keep the old values";
+    private static final List<String> LOCKS = List.of("lockNative", "lockJdbc", "lockMapper", "lockQuery", "lockFind",
+            "lockEntity");
     private static final Map<Dialect, Application> SHOPS = new EnumMap<>(Dialect.class);
 
     private final Dialect dialect;
@@ -52,7 +54,7 @@ class SeataAgentPersistenceIT {
     @BeforeParameterizedClassInvocation
     static void startShop(Dialect dialect, Hibernate hibernate) throws Exception {
         if (!SHOPS.containsKey(dialect)) {
-            createTables(Deployment.on(dialect).orders);
+            createTables(dialect, Deployment.on(dialect).orders);
         }
         SHOPS.put(dialect, start(dialect, hibernate, "at"));
     }
@@ -67,7 +69,7 @@ class SeataAgentPersistenceIT {
                 "driver.mode=" + mode);
     }
 
-    private static void createTables(Database orders) throws SQLException {
+    private static void createTables(Dialect dialect, Database orders) throws SQLException {
         orders.execute("create table tariff (id int primary key, price int)");
         orders.execute("insert into tariff values (1, 7)");
         orders.execute("create table account_tags (account_id varchar(64) primary key, tags varchar(64))");
@@ -77,7 +79,9 @@ class SeataAgentPersistenceIT {
                     parent_holder varchar(64), parent_slot int, points int, primary key (holder, slot))""");
         orders.execute("create table coupon (id bigint primary key, holder varchar(64))");
         orders.execute("create table coupon_keys (sequence_name varchar(64) primary key, next_val bigint)");
-        orders.execute("create sequence voucher_keys start with 1000000");
+        if (dialect != Dialect.MYSQL) {
+            orders.execute("create sequence voucher_keys start with 1000000");
+        }
         orders.execute("create table key_counter (id int primary key, next_val bigint)");
         orders.execute("insert into key_counter values (1, 0)");
     }
@@ -117,17 +121,6 @@ class SeataAgentPersistenceIT {
         String xid = shop.begin();
         assertThatThrownBy(() -> runLocal(xid, steps, undone), steps).hasMessageContaining(reason);
         assertThatThrownBy(() -> shop.commit(xid)).hasMessageContaining(reason);
-    }
-
-    /** The client cannot parse FOR UPDATE OF or FOR NO KEY UPDATE. */
-    private boolean needsNativeLocks() {
-        return dialect == Dialect.POSTGRESQL;
-    }
-
-    private List<String> locks() {
-        return needsNativeLocks()
-                ? List.of("lockNative", "lockJdbc", "lockMapper")
-                : List.of("lockNative", "lockJdbc", "lockMapper", "lockQuery", "lockFind", "lockEntity");
     }
 
     private String run(String steps) {
@@ -184,7 +177,7 @@ class SeataAgentPersistenceIT {
 
     @Test
     void lockOfAnEntityWithUndoneValuesIsRefused() throws Exception {
-        for (String lock : locks()) {
+        for (String lock : LOCKS) {
             assertRefused(STALE, "load undo " + lock + " add", account.add(1));
         }
         assertRefused(STALE, "loadReadOnly undo lockNative", account.add(1));
@@ -194,12 +187,12 @@ class SeataAgentPersistenceIT {
 
     @Test
     void lockOfACurrentEntityCommits() throws Exception {
-        for (String lock : locks()) {
+        for (String lock : LOCKS) {
             commit("load " + lock + " add " + lock + " add");
         }
-        commit("load undo " + (needsNativeLocks() ? "clear lockNative" : "lockRefresh") + " add", account.add(1));
+        commit("load undo lockRefresh add", account.add(1));
         runLocal("", "load lockNative add");
-        assertThat(account.balance()).isEqualTo(120 + 20 * locks().size());
+        assertThat(account.balance()).isEqualTo(120 + 20 * LOCKS.size());
     }
 
     @Test
@@ -223,7 +216,7 @@ class SeataAgentPersistenceIT {
             for (int i = 0; i < 2; i++) {
                 String xid = strict.begin();
                 strict.scenario(xid, "Entities.run", account.id(),
-                        (needsNativeLocks() ? "lockNative" : "lockFind") + " add merge", "");
+                        "lockFind add merge", "");
                 strict.commit(xid);
             }
         }
@@ -350,7 +343,8 @@ class SeataAgentPersistenceIT {
 
     @Test
     void entityWithASequenceIsInsertedAndRolledBack() throws Exception {
-        assumeTrue(dialect == Dialect.POSTGRESQL || hibernate != Hibernate.V5, "its default dialect has no sequences");
+        assumeTrue(dialect == Dialect.POSTGRESQL || dialect == Dialect.MARIADB && hibernate != Hibernate.V5,
+                "the dialect has no sequences");
         String xid = shop.begin();
         String query = "select holder from coupon where id = " + runLocal(xid, "voucher");
         assertThat(deployment.orders.column(query)).containsExactly(account.id());
