@@ -47,6 +47,7 @@ public final class Connection extends SimpleChannelInboundHandler<Frame> {
     private final Map<String, String> resources = new ConcurrentHashMap<>();
     private final HazardDetector hazards = new HazardDetector(this::hazardDetected);
     private volatile Client client;
+    private volatile boolean hasSentFrame;
     /** Whether the connection has registered as a transaction manager. */
     private boolean isTransactionManager;
     private int inFlight;
@@ -80,6 +81,11 @@ public final class Connection extends SimpleChannelInboundHandler<Frame> {
 
     String fullResourceId(String storedId) {
         return resources.getOrDefault(storedId, storedId);
+    }
+
+    /** Before its first frame, it can still be a Java client. Since 2.7, that fails to start if a call overtakes its registration. */
+    boolean isOfGoClient() {
+        return hasSentFrame && !client.isJava();
     }
 
     boolean isOpen() {
@@ -153,6 +159,7 @@ public final class Connection extends SimpleChannelInboundHandler<Frame> {
         } else if (frame.kind() != Frame.Kind.PONG) {
             receive(frame);
         }
+        hasSentFrame = true;
     }
 
     private void receive(Frame frame) {

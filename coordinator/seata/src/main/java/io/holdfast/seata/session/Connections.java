@@ -84,7 +84,7 @@ public final class Connections {
         List<Connection> candidates = audience.stream().filter(each -> each.hasResource(call.resourceId())).toList();
         if (candidates.isEmpty() && !ResourceIds.hasHiddenCredentials(call.resourceId())) {
             // After a reconnect, the Go client does not register its resources again.
-            candidates = audience.stream().filter(each -> !each.client().isJava()).toList();
+            candidates = audience.stream().filter(Connection::isOfGoClient).toList();
         }
         return candidates.isEmpty() ? null : candidates.get(ThreadLocalRandom.current().nextInt(candidates.size()));
     }

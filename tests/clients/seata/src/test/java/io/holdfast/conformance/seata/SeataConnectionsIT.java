@@ -73,6 +73,25 @@ class SeataConnectionsIT {
     }
 
     @Test
+    void connectionReceivesNoCallBeforeItsFirstFrame() throws Exception {
+        String url = "jdbc:postgresql://db.invalid/restarting";
+        String xid;
+        try (RawClient crashed = RawClient.java(server, "restarting")) {
+            xid = crashed.begin(Requests.AT, url, "account:" + Database.newId());
+        }
+        try (RawClient starting = new RawClient(server); RawClient launcher = RawClient.java(server, "checkout")) {
+            launcher.send(Requests.rollback(xid));
+            eventually(() -> assertThat(server.get("transactions/" + xid).toString()).contains("is connected"));
+
+            starting.send(Requests.registerLauncher("2.7.0", "restarting"));
+
+            assertThat(starting.read().kind()).isEqualTo(RawClient.RESPONSE);
+            starting.register(RawClient.REQUEST, "2.7.0", "restarting").offer(url).complete(starting.nextCall());
+            eventually(() -> assertThat(launcher.call(Requests.status(xid)).status()).isEqualTo(Received.ROLLBACKED));
+        }
+    }
+
+    @Test
     void anonymousGoConnectionNeitherReceivesNorRegistersAnAction() throws Exception {
         String xid;
         try (RawClient wallet = RawClient.go(server, "wallet").offer("pay")) {
