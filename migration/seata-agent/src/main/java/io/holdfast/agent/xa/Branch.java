@@ -47,7 +47,6 @@ final class Branch {
     }
 
     void start() throws XAException, SQLException {
-        lease.rules.beforeStart();
         lease.resource.start(name, lease.startFlags);
         state = State.ACTIVE;
         lease.rules.afterStart();

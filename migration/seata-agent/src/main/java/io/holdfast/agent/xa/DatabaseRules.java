@@ -21,8 +21,9 @@ interface DatabaseRules {
         return true;
     }
 
-    /** Changes the settings that a branch would fix. */
-    default void beforeStart() throws SQLException {
+    /** Changes the settings that a branch needs before it starts. Returns the reason to refuse that branch, if any. */
+    default @Nullable String prepareSession() throws SQLException {
+        return null;
     }
 
     /** Applies the settings of the connection that its driver omits in a branch. */

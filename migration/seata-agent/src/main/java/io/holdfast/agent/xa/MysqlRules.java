@@ -19,6 +19,7 @@ final class MysqlRules implements DatabaseRules {
 
     private static final int NO_SAVEPOINTS = 1178;
     private static final int INCOMPLETE_ROLLBACK = 1196;
+    private static final int MISSING_PRIVILEGE = 1227;
     /** One entry for each data source. */
     private static final Map<String, Boolean> CAN_DETACH = new ConcurrentHashMap<>();
 
@@ -62,16 +63,24 @@ final class MysqlRules implements DatabaseRules {
 
     /** MySQL releases the locks of a branch without changed rows when it detaches that branch, which it does by default at the prepare. */
     @Override
-    public void beforeStart() throws SQLException {
+    public @Nullable String prepareSession() throws SQLException {
         Boolean canDetach = CAN_DETACH.get(resourceId);
         if (canDetach == null) {
             canDetach = !Queries.column(connection, "show variables like 'xa_detach_on_prepare'").isEmpty();
             CAN_DETACH.put(resourceId, canDetach);
         }
-        if (canDetach) {
-            try (Statement statement = connection.createStatement()) {
-                statement.execute("set xa_detach_on_prepare = off");
+        if (!canDetach || Queries.column(connection, "select @@xa_detach_on_prepare").contains("0")) {
+            return null;
+        }
+        try (Statement statement = connection.createStatement()) {
+            statement.execute("set xa_detach_on_prepare = off");
+            return null;
+        } catch (SQLException e) {
+            if (e.getErrorCode() != MISSING_PRIVILEGE) {
+                throw e;
             }
+            return "with xa_detach_on_prepare, MySQL releases the locks of a branch that has changed no row before the decision."
+                    + " Run SET PERSIST xa_detach_on_prepare = OFF and reconnect, or grant SESSION_VARIABLES_ADMIN to this user";
         }
     }
 

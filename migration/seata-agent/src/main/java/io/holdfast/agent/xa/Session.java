@@ -203,6 +203,7 @@ final class Session {
         if (!BusySessions.add(this)) {
             throw fail("two XA connections share one physical connection. Use a connection pool");
         }
+        prepareSession();
         try {
             Branch registered = new Branch(xid, lease);
             branch = registered;
@@ -213,6 +214,18 @@ final class Session {
                             + " The guard xa-visibility allows one local transaction per database,"
                             + " and no TCC or Saga action. Without the risk unlisted-aliases, all databases of one kind count as one",
                     e);
+        }
+    }
+
+    private void prepareSession() throws SQLException {
+        String objection;
+        try {
+            objection = lease.rules.prepareSession();
+        } catch (SQLException e) {
+            throw fail("the session of an XA branch could not be configured; see the cause", e);
+        }
+        if (objection != null) {
+            throw fail(objection);
         }
     }
 

@@ -232,7 +232,7 @@ class SeataAgentFenceIT extends FenceFixture {
     /** A deadlock has the same effect as this rollback. */
     @Test
     void procedureCannotContinueInANewTransaction() throws Exception {
-        assumeTrue(dialect.hasInnoDb());
+        assumeTrue(dialect == Dialect.MARIADB, "MySQL cannot prepare a rollback");
         account.database()
                 .execute("drop procedure if exists restart",
                         "create procedure restart() begin execute immediate 'rollback'; "

@@ -141,6 +141,36 @@ class SeataAgentXaIT {
     }
 
     @Test
+    void ordinaryUserNeedsAServerThatKeepsPreparedBranchesAttached() throws Exception {
+        assumeTrue(dialect == Dialect.MYSQL);
+        database.execute("create user if not exists teller identified by 'secret'",
+                "grant all on " + name + ".* to teller");
+        try (Application teller = startTeller()) {
+            assertThat(teller.scenario(xid, "XaScripts.run", "open", add, "close"))
+                    .contains("SET PERSIST xa_detach_on_prepare");
+            assertVetoed("not confirmed the commit");
+        }
+
+        database.execute("set global xa_detach_on_prepare = off");
+        try (Application teller = startTeller()) {
+            String next = teller.begin();
+            assertThat(teller.scenario(next, "XaScripts.run", "open", add, "close")).isEmpty();
+            assertThat(teller.commit(next)).isEqualTo("Committed");
+            assertThat(account.balance()).isEqualTo(101);
+        } finally {
+            database.execute("set global xa_detach_on_prepare = on");
+        }
+    }
+
+    private Application startTeller() throws Exception {
+        Application teller = new Application(ClientVersion.SELECTED, "teller", dialect, List.of(server),
+                Application.WITH_AGENT,
+                "driver.url=" + dialect.driverUrl().replace("user=root", "user=teller&password=secret"));
+        teller.scenario("", "XaScripts.use", name);
+        return teller;
+    }
+
+    @Test
     void localCommitPrepares() throws Exception {
         assertThat(run("open", "begin", add, "select '; commit'", "commit")).isEmpty();
         assertThat(dialect.preparedTransactions()).hasSize(1);
