@@ -25,6 +25,7 @@ public enum Waiver {
     OWNED_TABLES("ownedTables"),
     SHARED_TABLES("sharedTables"),
     HIDDEN_TRIGGERS("acceptHiddenTriggers"),
+    HIDDEN_FOREIGN_KEYS("acceptHiddenForeignKeys"),
     NON_DURABLE_COMMITS("acceptNonDurableCommits"),
     SEMI_SYNCHRONOUS_REPLICATION("acceptSemiSynchronousReplication"),
     LOCAL_ROLLBACKS("acceptLocalRollbacks"),

@@ -25,6 +25,10 @@ public final class Catalog {
     /** With {@code partial_revokes}, MySQL can exempt a database from a global grant. */
     private static final Pattern TRIGGER_REVOCATION = Pattern.compile(
             "^REVOKE [A-Z_, ]*\\b(?:ALL PRIVILEGES|TRIGGER)\\b[A-Z_, ]* ON [`\"](?<database>[^`\"]+)[`\"]\\.\\* FROM ");
+    private static final Pattern GLOBAL_REFERENCES_GRANT = Pattern
+            .compile("^GRANT [A-Z_, ]*\\b(?:ALL PRIVILEGES|REFERENCES)\\b[A-Z_, ]* ON \\*\\.\\* TO ");
+    private static final Pattern REFERENCES_REVOCATION = Pattern
+            .compile("^REVOKE [A-Z_, ]*\\b(?:ALL PRIVILEGES|REFERENCES)\\b");
     private static final String MYSQL_KEYS = "select group_concat(lower(column_name) order by column_name)"
             + " from information_schema.statistics where table_schema = ? and table_name = ? and non_unique = 0"
             + " group by index_name";
@@ -80,6 +84,16 @@ public final class Catalog {
             }
         }
         return false;
+    }
+
+    /** Whether the user is certain to see the foreign keys by which other databases refer to a table. */
+    public boolean showsAllForeignKeys() throws SQLException {
+        if (isPostgres) {
+            return true;
+        }
+        List<String> grants = column("show grants");
+        return grants.stream().anyMatch(grant -> GLOBAL_REFERENCES_GRANT.matcher(grant).find())
+                && grants.stream().noneMatch(grant -> REFERENCES_REVOCATION.matcher(grant).find());
     }
 
     /** Whether an undo log or fence has the unique key that stops a branch which its rollback has overtaken. */

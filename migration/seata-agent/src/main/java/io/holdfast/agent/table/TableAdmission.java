@@ -4,6 +4,7 @@ import io.holdfast.agent.setting.Waiver;
 import io.holdfast.agent.sql.RecentVerdicts;
 import java.sql.SQLException;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
@@ -20,6 +21,7 @@ final class TableAdmission {
     private static final Pattern NEXT_KEY = Pattern.compile(" AUTO_INCREMENT=\\d+");
     private static final RecentVerdicts<TableShape> ADMITTED = new RecentVerdicts<>();
     private static final RecentVerdicts<Table> LOCKABLE = new RecentVerdicts<>();
+    private static final RecentVerdicts<Boolean> SHOW_ALL_FOREIGN_KEYS = new RecentVerdicts<>();
 
     private TableAdmission() {
     }
@@ -48,6 +50,18 @@ final class TableAdmission {
             }
             return table;
         });
+    }
+
+    /** For a write that removes a value to which a foreign key can refer. */
+    static void requireVisibleChildren(Session session, Table table) throws SQLException {
+        if (!Waiver.HIDDEN_FOREIGN_KEYS.isSet() && !isAccepted(table) && !SHOW_ALL_FOREIGN_KEYS
+                .get(Collections.singletonList(session.resourceId()), session.catalog::showsAllForeignKeys)) {
+            throw new Refusal("a foreign key of another database may change children of " + table
+                    + " without an undo log, and is hidden from this user; grant REFERENCES on *.*, or run"
+                    + " 'holdfast seata schema' as a user who has that, and set "
+                    + Waiver.HIDDEN_FOREIGN_KEYS.property()
+                    + "=true");
+        }
     }
 
     static boolean isAccepted(Table table) {

@@ -7,6 +7,7 @@ import java.sql.SQLException;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -104,6 +105,9 @@ final class Write {
             throw new Refusal("the client confuses keys of " + shape.table
                     + " that contain underscores; update one row per statement");
         }
+        if (kind == Kind.DELETE || kind == Kind.UPDATE && hasUniqueColumn(shape, image)) {
+            TableAdmission.requireVisibleChildren(session, shape.table);
+        }
         Object undoItem = Serialization.roundTrip(shape.table, image);
         StoredValues stored = new StoredValues(session, shape, undoItem);
         for (List<Cell> row : Image.before(undoItem).rows()) {
@@ -117,5 +121,16 @@ final class Write {
             stored.requireEqual(
                     kind == Kind.INSERT ? row.stream().filter(Cell::isKey).collect(Collectors.toList()) : row);
         }
+    }
+
+    /** The image of an update has the primary key, which cannot change, and the assigned columns. */
+    private boolean hasUniqueColumn(TableShape shape, Image image) throws SQLException {
+        if (session.catalog.isPostgres()) {
+            return false;
+        }
+        List<List<String>> keys = UniqueKeys.of(shape.table.sql, session.connection, false);
+        return image.rows().get(0).stream().filter(cell -> !cell.isKey())
+                .map(cell -> cell.column().toLowerCase(Locale.ROOT))
+                .anyMatch(column -> keys.stream().anyMatch(key -> key.contains(column)));
     }
 }

@@ -17,4 +17,17 @@ class CatalogTest {
         assertThat(catalog.showsTriggers("orders")).isFalse();
         assertThat(catalog.showsTriggers("billing")).isTrue();
     }
+
+    @Test
+    void onlyAGlobalGrantWithoutRevocationsShowsAllForeignKeys() throws SQLException {
+        String global = "GRANT SELECT, REFERENCES ON *.* TO `p`@`%`";
+
+        assertThat(showsAllForeignKeys(global)).isTrue();
+        assertThat(showsAllForeignKeys(global, "REVOKE REFERENCES ON `loyalty`.* FROM `p`@`%`")).isFalse();
+        assertThat(showsAllForeignKeys("GRANT ALL PRIVILEGES ON `orders`.* TO `p`@`%`")).isFalse();
+    }
+
+    private static boolean showsAllForeignKeys(String... grants) throws SQLException {
+        return new Catalog(false, (query, parameters) -> List.of(grants)).showsAllForeignKeys();
+    }
 }

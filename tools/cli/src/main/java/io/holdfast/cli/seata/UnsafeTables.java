@@ -35,6 +35,10 @@ final class UnsafeTables {
             findings.add(new Finding(Status.ERROR,
                     database.url() + ": foreign keys and triggers may be hidden; grant TRIGGER on the database"));
         }
+        if (!catalog.showsAllForeignKeys()) {
+            findings.add(new Finding(Status.ERROR,
+                    database.url() + ": the foreign keys of other databases may be hidden; grant REFERENCES on *.*"));
+        }
         return findings;
     }
 

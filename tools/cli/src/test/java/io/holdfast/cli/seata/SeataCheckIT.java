@@ -246,6 +246,10 @@ class SeataCheckIT {
         url = owner;
         execute("grant trigger, create, drop on shop.* to reader@'127.0.0.1'");
         url = reader;
+        expect(3, "grant REFERENCES", "");
+        url = owner;
+        execute("grant references on *.* to reader@'127.0.0.1'");
+        url = reader;
         expectCascade();
         url = owner;
     }

@@ -151,6 +151,33 @@ class SeataAgentTablesIT {
     }
 
     @Test
+    void userMustSeeTheForeignKeysOfOtherDatabases() throws Exception {
+        assumeTrue(dialect.hasInnoDb());
+        String table = table("int unique", "1", "create database loyalty",
+                "create table loyalty.points (id int, foreign key (id) references shapes.%s (id) on delete cascade)",
+                "insert into loyalty.points values (1)", "create user clerk@'127.0.0.1'",
+                "grant all on shapes.* to clerk@'127.0.0.1'");
+        String clerk = "driver.url=" + dialect.driverUrl().replaceFirst("\\?.*", "?user=clerk");
+        try (Application other = application(clerk)) {
+            for (String sql : on(table, DELETE, "update %s set v = 2 where id = 1")) {
+                assertThatThrownBy(() -> other.scenario(other.begin(), "Tables.run", sql))
+                        .hasMessageContaining("grant REFERENCES on *.*");
+            }
+            String xid = other.begin();
+            other.scenario(xid, "Tables.run", on(table, "update %s set n = 2 where id = 1"));
+            assertThat(other.rollback(xid)).isEqualTo("Rollbacked");
+        }
+
+        database.execute("grant references on *.* to clerk@'127.0.0.1'");
+        try (Application other = application(clerk)) {
+            assertThatThrownBy(() -> other.scenario(other.begin(), "Tables.run", on(table, DELETE)))
+                    .hasMessageContaining("children that a foreign key changes");
+        }
+        assertThat(database.column("select id from loyalty.points")).containsExactly("1");
+        database.execute("drop database loyalty");
+    }
+
+    @Test
     void userMustSeeTriggers() throws Exception {
         assumeTrue(dialect.hasInnoDb());
         String table = table("int", "1");
