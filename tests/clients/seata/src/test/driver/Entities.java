@@ -15,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import javax.persistence.AttributeConverter;
+import javax.persistence.CascadeType;
 import javax.persistence.Column;
 import javax.persistence.Convert;
 import javax.persistence.Embeddable;
@@ -29,6 +30,7 @@ import javax.persistence.JoinColumn;
 import javax.persistence.LockModeType;
 import javax.persistence.ManyToOne;
 import javax.persistence.OneToMany;
+import javax.persistence.OneToOne;
 import javax.persistence.SequenceGenerator;
 import javax.persistence.Table;
 import javax.persistence.TableGenerator;
@@ -60,6 +62,7 @@ import org.mybatis.spring.SqlSessionFactoryBean;
 import org.mybatis.spring.SqlSessionTemplate;
 import org.springframework.context.ApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.core.PreparedStatementCreator;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.support.JdbcUtils;
@@ -68,6 +71,7 @@ import org.springframework.orm.jpa.JpaTransactionManager;
 import org.springframework.orm.jpa.SharedEntityManagerCreator;
 import org.springframework.orm.jpa.vendor.HibernateJpaDialect;
 import org.springframework.retry.support.RetryTemplate;
+import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
@@ -82,6 +86,24 @@ final class Entities {
         int balance;
         @OneToMany(mappedBy = "account")
         List<Pouch> pouchs;
+    }
+
+    /** Another view of an account, whose card owns their association. */
+    @Entity(name = "holder")
+    @Table(name = "account")
+    public static class Holder {
+        @Id
+        String id;
+        @OneToOne(mappedBy = "holder", cascade = CascadeType.ALL)
+        Card card;
+    }
+
+    @Entity(name = "card")
+    public static class Card {
+        @Id
+        String id;
+        @OneToOne
+        Holder holder;
     }
 
     /** Has the kinds of properties whose snapshots differ in form from their loaded values. */
@@ -231,7 +253,8 @@ final class Entities {
     private Entities(DataSource source, Configuration configuration) throws Exception {
         configuration.addAnnotatedClass(Account.class)
                 .addAnnotatedClass(Pouch.class).addAnnotatedClass(Coupon.class).addAnnotatedClass(DynamicPouch.class)
-                .addAnnotatedClass(LoosePouch.class).addAnnotatedClass(Voucher.class)
+                .addAnnotatedClass(LoosePouch.class).addAnnotatedClass(Voucher.class).addAnnotatedClass(Holder.class)
+                .addAnnotatedClass(Card.class)
                 .setProperty("hibernate.cache.use_second_level_cache", "false")
                 .setProperty("hibernate.jdbc.batch_size", "10");
         if (JdbcUtils.extractDatabaseMetaData(source, DatabaseMetaData::getDatabaseProductVersion)
@@ -305,6 +328,15 @@ final class Entities {
         return entities.inScope(scope, arguments[0], arguments[1], "");
     }
 
+    /** Takes the class of a transaction manager for Hibernate's own API, an account, and its steps. */
+    static Object runWithManager(ApplicationContext beans, String... arguments) throws Exception {
+        Entities entities = of(beans);
+        Object manager = Class.forName(arguments[0]).getConstructor(SessionFactory.class)
+                .newInstance(entities.hibernate);
+        return entities.inScope(new TransactionTemplate((PlatformTransactionManager) manager), arguments[1],
+                arguments[2], "");
+    }
+
     String inTransaction(String id, String steps, String otherXid) {
         return inScope(local, id, steps, otherXid);
     }
@@ -357,6 +389,33 @@ final class Entities {
                 global.resume(global.suspend());
                 yield "";
             }
+            case "attachCard" -> {
+                Card card = new Card();
+                card.id = id;
+                card.holder = entities.find(Holder.class, id);
+                yield (card.holder.card = card).id;
+            }
+            case "countCardsOutside" -> {
+                GlobalTransaction global = GlobalTransactionContext.getCurrent();
+                var suspended = global.suspend();
+                try {
+                    yield entities.createQuery("select count(*) from card").getSingleResult();
+                } finally {
+                    global.resume(suspended);
+                }
+            }
+            case "batchAcrossSuspension" -> jdbc.execute((PreparedStatementCreator) connection -> connection
+                    .prepareStatement("update account set balance = 0 where id = ?"), statement -> {
+                        statement.setString(1, id);
+                        statement.addBatch();
+                        String xid = RootContext.unbind();
+                        try {
+                            return statement.executeBatch();
+                        } finally {
+                            RootContext.bind(xid);
+                        }
+                    });
+            case "findLockedOrNull" -> String.valueOf(entities.find(Account.class, id, LOCK) == null);
             case "synchronize" -> {
                 Object transaction = entities.unwrap(Session.class).getTransaction();
                 Method register = Stream.of(transaction.getClass().getMethods())

@@ -22,6 +22,8 @@ public final class BoundSessions {
     private static final String PENDING = "JPA changes are pending while their thread changes its xid. Flush or discard them first";
     private static final String JPA = "org.springframework.orm.jpa.EntityManagerHolder";
     private static final String HIBERNATE = "org.springframework.orm.hibernate5.SessionHolder";
+    /** Since Spring 7. It can hold only a stateless session. */
+    private static final String JPA_HIBERNATE = "org.springframework.orm.jpa.hibernate.SessionHolder";
     private static final String MYBATIS = "org.mybatis.spring.SqlSessionHolder";
 
     private BoundSessions() {
@@ -62,7 +64,7 @@ public final class BoundSessions {
 
     /** Refuses while the xid is still bound, so that a caller that continues stays in its transaction. */
     private static @Nullable Completion suspend() {
-        if (Seata.xid() != null && havePendingChanges()) {
+        if (Seata.xid() != null && !completeCascades()) {
             throw new IllegalStateException(Veto.refuse(PENDING));
         }
         return null;
@@ -72,7 +74,7 @@ public final class BoundSessions {
     private static @Nullable Completion rebind(Call call) {
         String next = call.arguments().length == 0 ? null : (String) call.arguments()[0];
         String current = Seata.xid();
-        if (Objects.equals(current, next) || !havePendingChanges()) {
+        if (Objects.equals(current, next) || completeCascades()) {
             return null;
         }
         Veto.cast(current == null ? Objects.requireNonNull(next) : current, PENDING);
@@ -86,6 +88,26 @@ public final class BoundSessions {
         return () -> {
             throw refusal;
         };
+    }
+
+    /**
+     * Returns false if other changes are pending. Recent versions of Hibernate find a new entity in an inverse association only during a flush,
+     * which writes nothing else here.
+     */
+    private static boolean completeCascades() {
+        if (havePendingChanges()) {
+            return false;
+        }
+        if (Spring.isInWritingTransaction()) {
+            flushableSessions().filter(BoundSessions::isIdle).forEach(session -> Members.call(session, "flush"));
+        }
+        return true;
+    }
+
+    /** An entity callback can suspend the xid too. */
+    private static boolean isIdle(Object session) {
+        Object context = Members.get(session, "getPersistenceContext");
+        return !(Boolean) Members.get(context, "isFlushing") && (Integer) Members.get(context, "getCascadeLevel") == 0;
     }
 
     /** Includes the MyBatis batches of the global transaction. */
@@ -149,12 +171,15 @@ public final class BoundSessions {
                 .contains(String.valueOf(Members.field(transaction, "status")));
     }
 
-    /** Like a commit, this skips a session in manual mode. */
     static void flushEntities() {
-        joinedContexts().map(context -> Members.get(context, "getDelegate"))
+        flushableSessions().forEach(session -> Members.call(session, "flush"));
+    }
+
+    /** Like a commit, this skips a session in manual mode. */
+    private static Stream<Object> flushableSessions() {
+        return joinedContexts().map(context -> Members.get(context, "getDelegate"))
                 .filter(session -> !Members.has(session, "getHibernateFlushMode")
-                        || !Members.get(session, "getHibernateFlushMode").toString().equals("MANUAL"))
-                .forEach(session -> Members.call(session, "flush"));
+                        || !Members.get(session, "getHibernateFlushMode").toString().equals("MANUAL"));
     }
 
     static void flushMyBatis() {
@@ -166,13 +191,18 @@ public final class BoundSessions {
     }
 
     static List<Object> persistenceContexts() {
-        return Stream.concat(sessions(JPA, "getEntityManager"), sessions(HIBERNATE, "getSession"))
-                .collect(Collectors.toList());
+        return Stream.of(sessions(JPA, "getEntityManager"), sessions(HIBERNATE, "getSession"),
+                holders(JPA_HIBERNATE).filter(holder -> (Boolean) Members.get(holder, "hasSession"))
+                        .map(holder -> Members.get(holder, "getSession")))
+                .flatMap(sessions -> sessions).collect(Collectors.toList());
     }
 
     private static Stream<Object> sessions(String holderClass, String getter) {
-        return Spring.boundResources().stream()
-                .filter(holder -> holder.getClass().getName().equals(holderClass))
-                .map(holder -> Members.get(holder, getter));
+        return holders(holderClass).map(holder -> Members.get(holder, getter));
+    }
+
+    private static Stream<Object> holders(String holderClass) {
+        return Spring.boundResources().stream().filter(holder -> holder.getClass().getName().equals(holderClass))
+                .map(Object.class::cast);
     }
 }

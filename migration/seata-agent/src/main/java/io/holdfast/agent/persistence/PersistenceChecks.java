@@ -16,7 +16,8 @@ public final class PersistenceChecks {
                 .of(BoundSessions.hooks(), MyBatisBatches.hooks(listener), MyBatisCaches.hooks(),
                         MyBatisSessionCaches.hooks(),
                         HibernateCaches.hooks(), StaleEntities.hooks(), CurrentRows.hooks(), EntityUpdates.hooks(),
-                        UnchangedMerges.hooks(), DiscardedLocks.hooks(), FencedSessions.hooks())
+                        UnchangedMerges.hooks(), DiscardedLocks.hooks(), FencedSessions.hooks(),
+                        SwallowedFailures.hooks())
                 .flatMap(List::stream).collect(Collectors.toList());
     }
 }

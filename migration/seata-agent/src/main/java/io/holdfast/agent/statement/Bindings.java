@@ -5,7 +5,9 @@ import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Hook;
 import io.holdfast.agent.hook.Members;
 import io.holdfast.agent.hook.Seata;
+import io.holdfast.agent.protocol.Veto;
 import java.sql.PreparedStatement;
+import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -14,6 +16,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +33,8 @@ final class Bindings extends HashMap<Integer, ArrayList<Object>> {
     private final List<Map<Integer, Object>> batch = new ArrayList<>();
     /** The parameters with a target type that can change their value. The client binds them again without it. */
     private final Set<Object> converted = new HashSet<>();
+    /** That under which the batch was begun. */
+    private @Nullable String batchXid;
     private boolean isBatchRunning;
 
     static List<Hook> hooks() {
@@ -54,12 +59,7 @@ final class Bindings extends HashMap<Integer, ArrayList<Object>> {
                 }),
                 Hook.onSeata(PROXY, "setObject",
                         call -> () -> Objects.requireNonNull(of(call.target())).noteTargetType(call)),
-                Hook.onSeata(PROXY, "addBatch", call -> () -> {
-                    Bindings bindings = Objects.requireNonNull(of(call.target()));
-                    if (call.failure() == null) {
-                        bindings.batch.add(new HashMap<>(bindings.current));
-                    }
-                }),
+                Hook.onSeata(PROXY, "addBatch", call -> Objects.requireNonNull(of(call.target())).addBatch(call)),
                 Hook.onSeata("rm.datasource.AbstractStatementProxy", "clearBatch", call -> {
                     Bindings bindings = of(call.target());
                     Object sql = Members.call(call.target(), "getTargetSQL");
@@ -101,7 +101,27 @@ final class Bindings extends HashMap<Integer, ArrayList<Object>> {
         return !batch.isEmpty();
     }
 
-    Completion beginBatch() {
+    private Completion addBatch(Call call) throws SQLException {
+        requireXidOfBatch();
+        batchXid = Seata.xid();
+        return () -> {
+            if (call.failure() == null) {
+                batch.add(new HashMap<>(current));
+            }
+        };
+    }
+
+    /** A framework can defer a batch, as Hibernate's stateless session does. */
+    private void requireXidOfBatch() throws SQLException {
+        if (hasBatch() && !Objects.equals(batchXid, Seata.xid())) {
+            String reason = "a JDBC batch is pending while its thread changes its xid. Execute it first";
+            Optional.ofNullable(batchXid).ifPresent(xid -> Veto.cast(xid, reason));
+            throw new SQLException(Veto.refuse(reason));
+        }
+    }
+
+    Completion beginBatch() throws SQLException {
+        requireXidOfBatch();
         isBatchRunning = true;
         return () -> {
             isBatchRunning = false;

@@ -20,17 +20,18 @@ enum Hibernate {
         String driver = ClientVersion.SELECTED.classPath() + File.pathSeparator + Workspace.DRIVER;
         return switch (this) {
             case V5 -> driver;
-            case V6 -> upgrade(driver, "6.6.53.Final");
-            case V7 -> upgrade(driver, "7.4.13.Final");
+            case V6 -> upgrade(driver, "6.6.53.Final", "6.2.19");
+            case V7 -> upgrade(driver, "7.4.18.Final", "7.0.12");
         };
     }
 
-    private static String upgrade(String driver, String version) throws IOException, InterruptedException {
+    private static String upgrade(String driver, String version, String spring)
+            throws IOException, InterruptedException {
         ClientVersion client = ClientVersion.SELECTED;
         Path directory = Files
                 .createDirectories(Workspace.BUILD.resolve("hibernate-" + version).resolve(client.number()));
         String libraries = Libraries.resolve("jakarta.xml", directory.resolveSibling("classpath.txt"),
-                "-Dhibernate.version=" + version) + File.pathSeparator
+                "-Dhibernate.version=" + version, "-Dspring.version=" + spring) + File.pathSeparator
                 + Stream.of(driver.split(File.pathSeparator, -1))
                         .filter(entry -> !new File(entry).getName().matches("(hibernate|spring)-.*"))
                         .collect(Collectors.joining(File.pathSeparator));

@@ -3,6 +3,7 @@ package io.holdfast.conformance.seata;
 import static io.holdfast.conformance.seata.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.sql.SQLException;
@@ -77,6 +78,7 @@ class SeataAgentPersistenceIT {
                 create table pouch (holder varchar(64), slot int, version int default 0, balance int default 100,
                     rate decimal(6, 2), note varchar(64), opened date, closed date, account_id varchar(64),
                     parent_holder varchar(64), parent_slot int, points int, primary key (holder, slot))""");
+        orders.execute("create table card (id varchar(80) primary key, holder_id varchar(80))");
         orders.execute("create table coupon (id bigint primary key, holder varchar(64))");
         orders.execute("create table coupon_keys (sequence_name varchar(64) primary key, next_val bigint)");
         if (dialect != Dialect.MYSQL) {
@@ -173,6 +175,49 @@ class SeataAgentPersistenceIT {
         assertRefused("Flush or discard them first", "lockNative add suspend clear");
         commit("lockNative add clear suspend");
         assertThat(account.balance()).isEqualTo(100);
+    }
+
+    @Test
+    void sessionOfHibernatesTransactionManagerIsChecked() throws Exception {
+        assumeTrue(hibernate != Hibernate.V6, "Spring has no such manager for this version");
+        String manager = "org.springframework.orm." + (hibernate == Hibernate.V5 ? "hibernate5" : "jpa.hibernate")
+                + ".HibernateTransactionManager";
+        String xid = shop.begin();
+
+        assertThatThrownBy(() -> shop.scenario(xid, "Entities.runWithManager", manager, account.id(), "add suspend"))
+                .hasMessageContaining("Flush or discard them first");
+
+        shop.rollback(xid);
+        assertThat(account.balance()).isEqualTo(100);
+    }
+
+    /** Depending on its version, Hibernate reports the new entity as a pending change, or finds it only in a flush. */
+    @Test
+    void cascadeThatIsPendingAtASuspensionIsRolledBack() throws Exception {
+        String xid = shop.begin();
+        Throwable refusal = catchThrowable(() -> runLocal(xid, "attachCard countCardsOutside"));
+        assertThat(refusal == null ? "" : refusal.getMessage()).matches("|.*Flush or discard them first.*");
+
+        assertThat(shop.rollback(xid)).isEqualTo("Rollbacked");
+        assertThat(deployment.orders.column("select id from card where id = '" + account.id() + "'")).isEmpty();
+    }
+
+    @Test
+    void batchThatIsPendingAtASuspensionIsRefused() throws Exception {
+        assertRefused("a JDBC batch is pending", "batchAcrossSuspension");
+
+        assertThat(account.balance()).isEqualTo(100);
+    }
+
+    @Test
+    void lockConflictIsNotTakenForAMissingRow() throws Exception {
+        String holder = shop.begin(account.add(1));
+        String xid = shop.begin();
+
+        assertThatThrownBy(() -> runLocal(xid, "findLockedOrNull")).hasMessageContaining("findLockedOrNull failed");
+
+        shop.rollback(xid);
+        shop.rollback(holder);
     }
 
     @Test
