@@ -12,4 +12,9 @@ final class Vetoes {
         return Class.forName("io.holdfast.agent.protocol.Veto").getMethod("refuse", String.class).invoke(null,
                 reason[0]);
     }
+
+    /** Takes the name of a waiver, and its new value. */
+    static void waive(ApplicationContext beans, String... arguments) {
+        System.setProperty("holdfast.agent." + arguments[0], arguments[1]);
+    }
 }

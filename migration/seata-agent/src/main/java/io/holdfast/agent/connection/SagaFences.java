@@ -7,7 +7,9 @@ import static net.bytebuddy.matcher.ElementMatchers.takesArgument;
 import io.holdfast.agent.hook.Call;
 import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Hook;
+import io.holdfast.agent.hook.Seata;
 import io.holdfast.agent.protocol.Veto;
+import io.holdfast.agent.setting.Waiver;
 import io.holdfast.agent.sql.Database;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -96,12 +98,8 @@ final class SagaFences {
                     + " mode, where a rollback would miss its writes or repeat its compensation. In a service that only a Saga"
                     + " calls, give the method @GlobalTransactional(propagation = NOT_SUPPORTED)"));
         }
-        if (ForwardedXid.isOfTransaction() && !StepCalls.current().isPresent()) {
-            String reason = "the Saga fence of " + step
-                    + " serves a transaction that is no Saga, whose rollback would not undo its work."
-                    + " Call it from a state or a Saga action. If the work is independent, suspend the xid in the caller";
-            ForwardedXid.received().ifPresent(xid -> Veto.cast(xid, reason));
-            throw new IllegalStateException(Veto.refuse(reason));
+        if (!StepCalls.current().isPresent()) {
+            requireNoOtherCaller();
         }
         StepRequests.admitFence();
         Completion noteResult = StepCalls.current().map(calls -> calls.enter(call, () -> Optional.ofNullable(database)))
@@ -117,6 +115,26 @@ final class SagaFences {
                 throw new IllegalStateException(Veto.refuse(doubt));
             }
         };
+    }
+
+    /**
+     * Its method suspends any xid, as can an intermediate service, so a call without one can still come from an ordinary transaction. An unfenced
+     * Try and a waived state machine send only their xid.
+     */
+    private void requireNoOtherCaller() {
+        if (ForwardedXid.isOfTransaction()) {
+            String reason = "the Saga fence of " + step
+                    + " serves a transaction that is no Saga, whose rollback would not undo its work."
+                    + " Call it from a state or a Saga action";
+            ForwardedXid.received().ifPresent(xid -> Veto.cast(xid, reason));
+            throw new IllegalStateException(Veto.refuse(reason));
+        }
+        if (Seata.xid() == null && !ForwardedXid.received().isPresent() && !Waiver.NO_BRANCH.lists(step)) {
+            throw new IllegalStateException(Veto.refuse("the Saga fence of " + step
+                    + " is called outside a Saga, so nothing would undo its work if its caller rolls back."
+                    + " Call it from a state or a Saga action. If no transaction calls it, list it in "
+                    + Waiver.NO_BRANCH.property()));
+        }
     }
 
     private boolean check(BooleanSupplier work) {

@@ -28,6 +28,7 @@ public final class StepCalls {
 
     private final @Nullable StepCalls outer = CURRENT.get();
     private final StepDeclaration declared;
+    private final @Nullable String xid;
     private final StepKeys keys;
     /** Null unless it serves a request. */
     private final @Nullable String callingAttempt;
@@ -40,6 +41,7 @@ public final class StepCalls {
     private StepCalls(StepDeclaration declared, @Nullable String xid, Supplier<Object> branch,
             @Nullable String callingAttempt) {
         this.declared = declared;
+        this.xid = xid;
         this.callingAttempt = callingAttempt;
         keys = new StepKeys(declared, () -> xid + " " + branch.get());
         outbound = OutboundStep.begin(xid == null || declared.access == Access.UNCHECKED
@@ -175,7 +177,12 @@ public final class StepCalls {
     /** For an action or compensation that has reported a success. */
     public void requireConsistentSuccess() {
         outcome.objectionTo(true).ifPresent(mistake -> {
-            throw new IllegalStateException(Veto.refuse(declared.description + " is refused: " + mistake));
+            String reason = declared.description + " is refused: " + mistake;
+            // Only this process remembers the omitted work, so a retry would pass after its restart.
+            if (xid != null && declared.isRetried() && outcome.objectionToOmission().isPresent()) {
+                Veto.raiseIncident(xid, reason);
+            }
+            throw new IllegalStateException(Veto.refuse(reason));
         });
     }
 

@@ -88,6 +88,11 @@ public final class StepDeclaration {
                 direction);
     }
 
+    /** Whether it is repeated until it succeeds, instead of failing its transaction. */
+    boolean isRetried() {
+        return access == Access.PHASE_TWO || compensation != null;
+    }
+
     /** Whether it may leave the fence to the services that it calls. */
     boolean hasRemoteFence() {
         return site == Site.LOCAL && needsFence() && Waiver.REMOTE_FENCE.lists(name);

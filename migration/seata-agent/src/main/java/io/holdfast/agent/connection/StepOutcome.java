@@ -126,7 +126,7 @@ final class StepOutcome {
         return objectionToOmission();
     }
 
-    private Optional<String> objectionToOmission() {
+    Optional<String> objectionToOmission() {
         Compensation compensation = declared.compensation;
         return compensation == null
                 ? keys.ownEffects().objectionToRetry(declared, inEffect, outbound)

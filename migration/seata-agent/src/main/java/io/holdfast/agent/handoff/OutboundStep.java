@@ -40,6 +40,8 @@ public final class OutboundStep {
     private final long id = ThreadLocalRandom.current().nextLong();
     /** The last attempt of each operation that can write, at each address. */
     private final Map<String, WritingCall> calls = new ConcurrentHashMap<>();
+    /** Those that a later call to the same URL has followed. That can be their retry, or a request with another body. */
+    private final Set<WritingCall> replaced = ConcurrentHashMap.newKeySet();
     /** Every attempt. */
     private final Map<WritingCall, Destination> attempts = new ConcurrentHashMap<>();
     /** The origin of its tasks, if they are restricted. */
@@ -106,6 +108,8 @@ public final class OutboundStep {
                 throw new IllegalStateException(Veto.refuse(reason));
             }
         }
+        Optional.ofNullable(calls.get(operation + " " + url)).filter(earlier -> !earlier.equals(call))
+                .ifPresent(replaced::add);
         calls.entrySet().removeIf(attempt -> attempt.getKey().startsWith(operation + " ")
                 && attempt.getValue().outcome() == CallOutcome.REJECTED);
         calls.put(operation + " " + url, call);
@@ -194,6 +198,10 @@ public final class OutboundStep {
                         + Waiver.UNMANAGED_HOSTS.property() + ", or set " + waiver.property());
             }
         }
-        return Optional.empty();
+        return replaced.stream().filter(call -> call.outcome().isFailure())
+                .filter(call -> !Waiver.REPEATED_CALLS.isSet() && !Waiver.LOCAL_ROLLBACKS.isSet()).findAny()
+                .map(call -> "its result could count as final, although " + call.description
+                        + " has failed, and a later call need not be its retry. Let the failure propagate, so that the whole step is repeated."
+                        + " If it repeats each failed call itself, set " + Waiver.REPEATED_CALLS.property());
     }
 }

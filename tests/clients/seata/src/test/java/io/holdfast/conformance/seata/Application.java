@@ -67,6 +67,8 @@ final class Application implements AutoCloseable {
                 "-Dholdfast.agent.acceptSharedXaBranches=true", "-Dholdfast.agent.actionsWithEmptyTry=fenced",
                 "-Dholdfast.agent.actionsWithEmptyConfirm=fenced", "-Dholdfast.agent.actionsWithEmptyCancel=fenced",
                 "-Dholdfast.agent.actionsWithOptionalUpdates=fenced"));
+        // Some tests call the Saga fence directly. SeataAgentStepRequestsIT enables this check.
+        arguments.add("-Dholdfast.agent.actionsWithoutBranch=Debit");
         // The driver receives xids in its commands. SeataAgentXidSourcesIT enables this check.
         arguments.add("-Dholdfast.agent.acceptHandedOverXids=true");
         arguments.addAll(List.of("-cp", classPath(version, dialect.driverLibraries())));

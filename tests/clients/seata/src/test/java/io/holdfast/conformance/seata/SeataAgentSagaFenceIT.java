@@ -324,6 +324,7 @@ class SeataAgentSagaFenceIT {
         shop.rollback(xid);
 
         eventually(() -> assertThat(shop.output()).contains("has not passed the sagaId and each step of debit"));
+        eventually(() -> assertThat(server.output()).contains(xid + ":late:refused"));
         assertThat(shop.status(xid)).isNotEqualTo("Rollbacked");
     }
 

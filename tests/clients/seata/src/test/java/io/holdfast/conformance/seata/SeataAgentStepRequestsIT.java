@@ -41,6 +41,7 @@ class SeataAgentStepRequestsIT {
     private final Application shop = new Application(ClientVersion.SELECTED, "shop", Dialect.POSTGRESQL,
             List.of(server), Application.WITH_AGENT, "holdfast.agent.actionsWithOptionalSteps=pay.Charge",
             "holdfast.agent.actionsWithoutFence=", "holdfast.agent.actionsWithRemoteFence=*",
+            "holdfast.agent.actionsWithoutBranch=",
             "driver.actions=" + (HAS_SAGA_ACTIONS ? "Debit" : ""),
             "--class-path=" + SeataAgentRpcIT.compileCalls());
     private Account account;
@@ -114,7 +115,7 @@ class SeataAgentStepRequestsIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"lostResponse, SU/null, 60", "lostResponseInLoop, SU/null, 60",
+    @CsvSource({"lostResponse, SU/null, 60", "lostResponseInLoop, need not be its retry, 100",
             "failoverInRetry, has not repeated a request, 100"})
     void retryMustRepeatTheRequest(String usage, String outcome, int balance) throws Exception {
         assertThat(pay(retrying(usage), 40)).contains(outcome);
@@ -255,6 +256,27 @@ class SeataAgentStepRequestsIT {
                 Arguments.of(transport, "otherCompensation", "finds no row of the step 'Refund'"),
                 Arguments.of(transport, "earlyCompensation", "pay.Refund is refused: it responds without calling"),
                 Arguments.of(transport, "earlyRead", "has read account outside the Saga fence")));
+    }
+
+    @Test
+    void suspendedTransactionCannotCallTheFence() throws Exception {
+        assertThatThrownBy(
+                () -> shop.scenario(shop.begin(), "FencedSagas.debitSuspended", Database.newId(), account.id(), "40"))
+                .hasMessageContaining("is called outside a Saga");
+
+        assertThat(account.balance()).isEqualTo(100);
+    }
+
+    @Test
+    void stateRepeatsItsOwnRequestWithAWaiver() throws Exception {
+        shop.scenario("", "Vetoes.waive", "acceptRepeatedCalls", "true");
+        try {
+            assertThat(pay(definition("http", "lostResponseInLoop"), 40)).startsWith("SU/null");
+        } finally {
+            shop.scenario("", "Vetoes.waive", "acceptRepeatedCalls", "false");
+        }
+
+        assertThat(account.balance()).isEqualTo(60);
     }
 
     @ParameterizedTest
