@@ -305,6 +305,19 @@ final class Entities {
                 "");
     }
 
+    /** Takes two accounts and the size of a batch. Locks the first, and reads its pouches while the session also has the second. */
+    static Object fetchPouches(ApplicationContext beans, String... arguments) throws Exception {
+        Entities created = create(beans,
+                new Configuration().setProperty("hibernate.default_batch_fetch_size", arguments[2])
+                        .setProperty("hibernate.connection.handling_mode", "DELAYED_ACQUISITION_AND_HOLD"));
+        TransactionTemplate local = new TransactionTemplate(created.local.getTransactionManager());
+        local.setIsolationLevel(TransactionTemplate.ISOLATION_READ_COMMITTED);
+        return local.execute(status -> {
+            created.entities.find(Account.class, arguments[1]);
+            return created.entities.find(Account.class, arguments[0], LOCK).pouchs.size();
+        });
+    }
+
     /** The interfaces differ between the versions of Hibernate. A listener claims every entity. */
     private static <T> T idle(Class<T> type) {
         return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[]{type},

@@ -208,6 +208,7 @@ final class Isolation {
                         "Use a plain INSERT, UPDATE or DELETE");
             } else {
                 access.requireReadable(table);
+                access.requireNoPrefetch(table, sql);
             }
         }
     }

@@ -1,14 +1,20 @@
 package io.holdfast.agent.connection;
 
+import io.holdfast.agent.hook.CallStack;
 import io.holdfast.agent.protocol.Veto;
 import io.holdfast.agent.setting.Waiver;
 import io.holdfast.agent.sql.Effect;
+import io.holdfast.agent.sql.Tokens;
 import io.holdfast.agent.statement.RowSelection;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.regex.Pattern;
 
 /** Applies the declarations of unlocked and owned tables to the local transaction on one connection. Confined to its thread. */
 final class TableAccess {
+
+    private static final Pattern BATCH_LOADERS = Pattern
+            .compile("org\\.hibernate\\.loader\\..*(?:Batch|Sub[Ss]elect).*");
 
     private final Connection connection;
     private final boolean isPostgres;
@@ -40,6 +46,16 @@ final class TableAccess {
             throw refuse(table, problem, remedy);
         }
         requireNoSnapshot(table);
+    }
+
+    /** Hibernate would add the keys of other owners to the query, and keep their rows until the application has locked those owners too. */
+    void requireNoPrefetch(String table, Tokens query) throws SQLException {
+        if (Waiver.ownerOf(table).isPresent() && !isWaived(table)
+                && (query.contains("in", "(") || query.contains("any", "("))
+                && CallStack.classNames().anyMatch(name -> BATCH_LOADERS.matcher(name).matches())) {
+            throw refuse(table, "is fetched in a batch, which can include the rows of an unlocked owner",
+                    "Turn off batch and subselect fetching for it");
+        }
     }
 
     /** For the table that a statement writes or locks. */

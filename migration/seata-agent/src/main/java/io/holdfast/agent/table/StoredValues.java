@@ -9,6 +9,7 @@ import java.sql.SQLException;
 import java.sql.Types;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
@@ -41,7 +42,7 @@ final class StoredValues {
     void requireEqual(List<Cell> row) throws SQLException {
         for (Cell cell : row) {
             // The driver reads NaN and the infinities as such, but cannot bind them.
-            if (cell.jdbcType() == Types.NUMERIC && cell.value() instanceof Double) {
+            if (cell.jdbcType() == Types.NUMERIC && cell.value() instanceof Double || isLostSign(cell)) {
                 throw refuse(cell);
             }
         }
@@ -79,6 +80,12 @@ final class StoredValues {
                 throw refuse(cell);
             }
         }
+    }
+
+    /** MySQL can compute a negative zero, but reads the literal {@code -0.0} as zero. */
+    private boolean isLostSign(Cell cell) {
+        Object value = cell.value();
+        return !session.catalog.isPostgres() && (Objects.equals(value, -0.0) || Objects.equals(value, -0.0f));
     }
 
     /** Spares the query for values that every driver transfers exactly. */

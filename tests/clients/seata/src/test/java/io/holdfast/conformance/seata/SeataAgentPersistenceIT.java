@@ -203,6 +203,23 @@ class SeataAgentPersistenceIT {
     }
 
     @Test
+    void ownedRowsAreNotFetchedInABatch() throws Exception {
+        String other = deployment.orders.newAccount().id();
+        try (Application owner = deployment.start("owner", Application.WITH_AGENT, hibernate.classPathOption(),
+                "driver.mode=at", "holdfast.agent.unlockedTables=account",
+                "holdfast.agent.ownedTables=pouch:account")) {
+            String batched = owner.begin();
+            assertThatThrownBy(() -> owner.scenario(batched, "Entities.fetchPouches", account.id(), other, "16"))
+                    .hasMessageContaining("Turn off batch and subselect fetching");
+            owner.rollback(batched);
+
+            String single = owner.begin();
+            assertThat(owner.scenario(single, "Entities.fetchPouches", account.id(), other, "1")).isEqualTo("0");
+            assertThat(owner.commit(single)).isEqualTo("Committed");
+        }
+    }
+
+    @Test
     void batchThatIsPendingAtASuspensionIsRefused() throws Exception {
         assertRefused("a JDBC batch is pending", "batchAcrossSuspension");
 

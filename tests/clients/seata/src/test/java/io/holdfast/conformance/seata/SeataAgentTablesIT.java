@@ -99,6 +99,13 @@ class SeataAgentTablesIT {
     }
 
     @Test
+    void negativeZeroIsRefused() throws Exception {
+        assumeTrue(dialect == Dialect.MYSQL);
+
+        refuses("cannot restore", table("double", "-0e0"), DELETE);
+    }
+
+    @Test
     void insertionOfZeroIsNotTakenForTheRowWithThatKey() throws Exception {
         assumeTrue(dialect.hasInnoDb());
         String table = table("int", "1", "alter table %s modify id int auto_increment", "update %s set id = 0");
