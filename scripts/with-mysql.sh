@@ -11,7 +11,7 @@ root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 export MYSQL_PORT=${MYSQL_PORT:-23307}
 
 # MariaDB installs its server under that name too.
-if command -v mysqld >/dev/null && ! mysqld --version | grep -qi mariadb; then
+if command -v mysqld >/dev/null && [[ $(mysqld --version) != *MariaDB* ]]; then
   mysqld=$(command -v mysqld)
 else
   mysqld=$root/target/mysql/bin/mysqld
