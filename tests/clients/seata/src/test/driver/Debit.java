@@ -48,7 +48,7 @@ public interface Debit extends Action {
                 return true;
             }
             return account.endsWith(REMOTE)
-                    ? SagaServices.post("/refund", refund::getAsBoolean)
+                    ? SagaServices.post(account.contains("@unchecked") ? "/unchecked" : "/refund", refund::getAsBoolean)
                     : refund.getAsBoolean();
         }
 

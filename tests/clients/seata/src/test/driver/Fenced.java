@@ -59,6 +59,7 @@ import org.springframework.util.ClassUtils;
 public interface Fenced {
 
     AtomicReference<Runnable> NEXT_CONFIRM = new AtomicReference<>();
+    AtomicReference<Runnable> NEXT_CANCEL = new AtomicReference<>();
     CompletableFuture<Object> LATE_ADDITION = new CompletableFuture<>();
 
     @TwoPhaseBusinessAction(name = "fenced", useTCCFence = true)
@@ -70,6 +71,7 @@ public interface Fenced {
     }
 
     default void rollback(BusinessActionContext context) {
+        Optional.ofNullable(NEXT_CANCEL.getAndSet(null)).ifPresent(Runnable::run);
     }
 
     @TwoPhaseBusinessAction(name = "misnamed", commitMethod = "pay", rollbackMethod = "refund", commitArgsClasses = String.class, rollbackArgsClasses = {})
@@ -114,6 +116,12 @@ public interface Fenced {
             Stream.of(statements).forEach(new JdbcTemplate(pool)::execute);
             return true;
         });
+    }
+
+    /** Takes an account, to which the first attempt of the Cancel passes a compensation of the Saga fence. */
+    static Object compensating(ApplicationContext beans, String... account) throws Exception {
+        NEXT_CANCEL.set(() -> FencedSagas.ACCOUNTS.refund(account[0], "cancel", account[0], 10));
+        return execute(beans);
     }
 
     /** Takes the statement of a Try that stalls after its registration, and whether it is cancelled meanwhile. */

@@ -144,6 +144,17 @@ public final class SagaServices {
         if (mistake.equals("noAgent")) {
             return post("/unchecked", debit);
         }
+        if (mistake.equals("noAgentBehindGateway")) {
+            return post("/", () -> forward("/unchecked", debit));
+        }
+        if (mistake.equals("lostForwarding")) {
+            return post("/", () -> ResponseEntity.status(504)
+                    .body(forward("/card", debitCard) && debit.call().equals(true)));
+        }
+        if (mistake.equals("rejectedElsewhere")) {
+            new FutureTask<>(() -> postTo(cardUrl + "/", () -> ResponseEntity.status(429).build())).run();
+            return post("/", debit);
+        }
         if (mistake.equals("twoFences")) {
             return post("/", () -> debitCard.call().equals(true) && debit.call().equals(true));
         }
@@ -338,6 +349,15 @@ public final class SagaServices {
     }
 
     private static synchronized boolean postTo(String target, Callable<Object> work) {
+        return send(target, work);
+    }
+
+    /** For a handler, whose caller has the lock. */
+    private static boolean forward(String path, Callable<Object> work) {
+        return send(cardUrl + path, work);
+    }
+
+    private static boolean send(String target, Callable<Object> work) {
         handler = work;
         return !new RestTemplate().postForObject(target, "", String.class).contains("false");
     }

@@ -34,7 +34,10 @@ final class PhaseTwo {
         xid = (String) call.argument(1);
         action = (String) call.argument(3);
         data = Objects.toString(call.arguments()[4], "");
-        direction = call.name().equals("branchCommit") ? Direction.FORWARD : Direction.BACKWARD;
+        // A fenced Try cannot have called the Saga fence, so its Cancel has nothing to compensate there.
+        direction = call.name().equals("branchCommit") || data.contains("\"useTCCFence\":true")
+                ? Direction.FORWARD
+                : Direction.BACKWARD;
     }
 
     static Hook hookOn(String className, Function<PhaseTwo, StepDeclaration> declarationOf) {

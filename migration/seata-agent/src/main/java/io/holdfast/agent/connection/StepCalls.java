@@ -70,10 +70,21 @@ public final class StepCalls {
     public void end() {
         if (outbound.hasWritingCalls()) {
             keys.ownEffects().addCalls(outbound);
+            raiseIncidents();
         }
         outbound.end();
         Optional.ofNullable(stopFollowingTasks).ifPresent(Runnable::run);
         CURRENT.set(outer);
+    }
+
+    /** For the requests that have taken effect, and that no refusal can undo. */
+    private void raiseIncidents() {
+        Optional<String> mistake = declared.isRetried()
+                ? outcome.objectionToReceiver()
+                : keys.ownEffects().objectionToEarlierCompensation(declared);
+        if (xid != null && mistake.isPresent()) {
+            Veto.raiseIncident(xid, declared.description + " may have left wrong data: " + mistake.get());
+        }
     }
 
     static Optional<StepCalls> current() {

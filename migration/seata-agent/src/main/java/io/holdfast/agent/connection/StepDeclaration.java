@@ -23,7 +23,7 @@ public final class StepDeclaration {
 
     enum Direction {
         FORWARD,
-        /** That of a compensation or a Cancel. */
+        /** That of a compensation, or of a Cancel without {@code useTCCFence}. */
         BACKWARD
     }
 

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** What the attempts of one step in this process may have left in effect. Its retry and its compensation must reach all of it. Thread-safe. */
 final class StepEffects {
@@ -20,6 +21,8 @@ final class StepEffects {
     private final Set<String> reportedKeys = ConcurrentHashMap.newKeySet();
     private final Set<String> operations = ConcurrentHashMap.newKeySet();
     private final Set<Destination> inDoubt = ConcurrentHashMap.newKeySet();
+    /** What the last successful request of its compensation has reported. That can overtake a slow request of the step. */
+    private volatile @Nullable Set<String> compensatedKeys;
 
     void addKey(String key) {
         add(ownKeys, key);
@@ -59,19 +62,33 @@ final class StepEffects {
     /**
      * @param keys those that the compensation has passed to a fence itself
      * @param databases those of these fences
+     * @param reported the keys of its own {@link StepReport}
      */
     Optional<String> objectionToCompensation(StepDeclaration declared, String step, Set<String> keys,
-            Set<String> databases, OutboundStep attempt) {
-        if (omitsOwnKey(declared, keys, databases) || declared.site == Site.LOCAL && omitsRequest(declared, attempt)) {
+            Set<String> databases, OutboundStep attempt, Set<String> reported) {
+        if (omitsOwnKey(declared, keys, databases) || (declared.site == Site.LOCAL
+                ? omitsRequest(declared, attempt)
+                : declared.needsFence() && !StepReport.covers(reported, reportedKeys))) {
             return Optional.of("it has not passed the sagaId and each step of " + step
                     + " to the Saga fence of its database or service, which has thus not undone that work");
         }
+        compensatedKeys = reported;
         boolean isOnlyLocal = !keys.isEmpty() && !attempt.hasWritingCalls();
         return inDoubt.stream()
                 .filter(earlier -> declared.checksEffects()
                         && (isOnlyLocal
                                 || attempt.hasBypassed(earlier.address, later -> true, declared.hasRemoteFence())))
                 .findFirst().map(earlier -> describeBypass(declared, earlier));
+    }
+
+    /** For a request of the step that has ended. */
+    Optional<String> objectionToEarlierCompensation(StepDeclaration declared) {
+        Set<String> compensated = compensatedKeys;
+        return declared.site == Site.REMOTE && declared.needsFence() && compensated != null
+                && !StepReport.covers(compensated, reportedKeys)
+                        ? Optional.of("its compensation has overtaken it, and has not undone one of its requests."
+                                + " Always send the compensation of each request")
+                        : Optional.empty();
     }
 
     private boolean omitsOwnKey(StepDeclaration declared, Set<String> keys, Set<String> databases) {

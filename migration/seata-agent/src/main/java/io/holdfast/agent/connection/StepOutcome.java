@@ -117,13 +117,19 @@ final class StepOutcome {
         if (failedCall.isPresent()) {
             return failedCall;
         }
-        if (declared.hasRemoteFence() && outbound.hasUncheckedReceiver()) {
-            return Optional.of("a response lacks the header " + StepReport.HEADER
-                    + ", so nothing has checked the fence of its service."
-                    + " Add the agent to that service, and let proxies pass the header. If it has a fence of its own, list "
-                    + declared.name + " in " + Waiver.NO_FENCE.property());
+        Optional<String> unchecked = objectionToReceiver();
+        // The retry after a refusal would repeat that request without limit, so StepCalls raises an incident instead.
+        return unchecked.isPresent() ? unchecked.filter(mistake -> !declared.isRetried()) : objectionToOmission();
+    }
+
+    Optional<String> objectionToReceiver() {
+        if (!declared.checksEffects() || !outbound.hasUncheckedReceiver()) {
+            return Optional.empty();
         }
-        return objectionToOmission();
+        return Optional.of("a response lacks the header " + StepReport.HEADER
+                + ", so nothing has checked the fence of its service."
+                + " Add the agent to that service, and let proxies pass the header. If it has a fence of its own, list "
+                + declared.name + " in " + declared.fenceWaiver().property());
     }
 
     Optional<String> objectionToOmission() {
@@ -131,14 +137,18 @@ final class StepOutcome {
         return compensation == null
                 ? keys.ownEffects().objectionToRetry(declared, inEffect, outbound)
                 : keys.effectsUndoneBy(compensation).objectionToCompensation(declared, compensation.step, compensated,
-                        databases, outbound);
+                        databases, outbound, allReportedKeys());
     }
 
     /** @param application the digest of the application id, or empty */
     StepReport report(boolean isFinalDecline, String application) {
-        Set<String> allKeys = new HashSet<>(reportedKeys);
-        outbound.reportedKeys().forEach(allKeys::add);
-        return new StepReport(isFinalDecline, application, reportedFences, allKeys);
+        return new StepReport(isFinalDecline, application, reportedFences, allReportedKeys());
+    }
+
+    private Set<String> allReportedKeys() {
+        Set<String> all = new HashSet<>(reportedKeys);
+        outbound.reportedKeys().forEach(all::add);
+        return all;
     }
 
     private static String ignoredDecline(String listed) {

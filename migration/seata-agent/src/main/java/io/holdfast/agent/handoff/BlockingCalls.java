@@ -33,6 +33,10 @@ final class BlockingCalls {
         return CURRENT.get() != null;
     }
 
+    static @Nullable BlockingCalls current() {
+        return CURRENT.get();
+    }
+
     static void note(Caller caller) {
         Optional.ofNullable(CURRENT.get()).ifPresent(call -> call.callers.add(caller));
     }

@@ -40,7 +40,7 @@ public final class OutboundStep {
     private final long id = ThreadLocalRandom.current().nextLong();
     /** The last attempt of each operation that can write, at each address. */
     private final Map<String, WritingCall> calls = new ConcurrentHashMap<>();
-    /** Those that a later call to the same URL has followed. That can be their retry, or a request with another body. */
+    /** Those that another call of the application has followed. That can be their retry, or have another body or receiver. */
     private final Set<WritingCall> replaced = ConcurrentHashMap.newKeySet();
     /** Every attempt. */
     private final Map<WritingCall, Destination> attempts = new ConcurrentHashMap<>();
@@ -108,11 +108,17 @@ public final class OutboundStep {
                 throw new IllegalStateException(Veto.refuse(reason));
             }
         }
-        Optional.ofNullable(calls.get(operation + " " + url)).filter(earlier -> !earlier.equals(call))
-                .ifPresent(replaced::add);
-        calls.entrySet().removeIf(attempt -> attempt.getKey().startsWith(operation + " ")
-                && attempt.getValue().outcome() == CallOutcome.REJECTED);
-        calls.put(operation + " " + url, call);
+        String key = operation + " " + url;
+        calls.forEach((earlierKey, earlier) -> {
+            if (earlierKey.equals(key)
+                    || earlierKey.startsWith(operation + " ") && earlier.outcome() == CallOutcome.REJECTED) {
+                calls.remove(earlierKey, earlier);
+                if (!earlier.sharesCallWith(call)) {
+                    replaced.add(earlier);
+                }
+            }
+        });
+        calls.put(key, call);
         attempts.put(call, new Destination(operation, url));
     }
 
@@ -199,7 +205,9 @@ public final class OutboundStep {
             }
         }
         return replaced.stream().filter(call -> call.outcome().isFailure())
-                .filter(call -> !Waiver.REPEATED_CALLS.isSet() && !Waiver.LOCAL_ROLLBACKS.isSet()).findAny()
+                .filter(call -> !Waiver.REPEATED_CALLS.isSet() && !Waiver.LOCAL_ROLLBACKS.isSet()
+                        && (call.outcome().mayHaveEffect() || !Waiver.REJECTED_CALLS.isSet()))
+                .findAny()
                 .map(call -> "its result could count as final, although " + call.description
                         + " has failed, and a later call need not be its retry. Let the failure propagate, so that the whole step is repeated."
                         + " If it repeats each failed call itself, set " + Waiver.REPEATED_CALLS.property());

@@ -1,6 +1,7 @@
 package io.holdfast.agent.handoff;
 
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** A request with the xid, whose receiver can write whatever its method, or a writing request of a step. The commit depends on its {@link CallOutcome}. Thread-safe. */
 final class WritingCall {
@@ -8,6 +9,7 @@ final class WritingCall {
     private final Origin origin;
     final String description;
     private final boolean isLookup;
+    private final @Nullable BlockingCalls enclosing = BlockingCalls.current();
     private volatile Supplier<Reply> reply = () -> Reply.of(CallOutcome.UNSENT);
 
     /** @param method of HTTP */
@@ -30,6 +32,11 @@ final class WritingCall {
     void await(Supplier<Reply> current) {
         reply = current;
         origin.awaitedCalls().add(this);
+    }
+
+    /** Whether both are attempts of one call of the application, and thus have the same body. */
+    boolean sharesCallWith(WritingCall other) {
+        return equals(other) || enclosing != null && enclosing.equals(other.enclosing);
     }
 
     CallOutcome outcome() {

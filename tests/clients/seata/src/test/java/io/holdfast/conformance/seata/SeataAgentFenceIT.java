@@ -113,6 +113,19 @@ class SeataAgentFenceIT extends FenceFixture {
     }
 
     @Test
+    void cancelHasNothingToCompensateInTheSagaFence() throws Exception {
+        try (Application strict = startStrict("holdfast.agent.actionsWithoutFence=",
+                "holdfast.agent.actionsWithEmptyCancel=fenced")) {
+            String xid = strict.begin();
+            strict.scenario(xid, "Fenced.compensating", account.id());
+
+            assertThat(strict.rollback(xid)).isEqualTo("Rollbacked");
+
+            assertThat(strict.output()).contains("calls compensate() of the Saga fence");
+        }
+    }
+
+    @Test
     void actionOrStateWritesOnlyWhereOtherThreadsWouldUndoIt() throws Exception {
         for (String mode : List.of("TCC", "SAGA")) {
             assertRefused("only from this thread", "Sessions.routed", mode, "billing", account.update(5));

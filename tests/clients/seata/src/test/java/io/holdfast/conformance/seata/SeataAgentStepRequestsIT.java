@@ -103,6 +103,8 @@ class SeataAgentStepRequestsIT {
             "http, fromTask, writes outside the Saga fence", "http, 308, was redirected", "http, 404, was rejected",
             "http, 503, has no response", "http, failureAfterEffect, can take for a success",
             "http, noAgent, lacks the header Holdfast-Saga-Outcome",
+            "http, noAgentBehindGateway, lacks the header Holdfast-Saga-Outcome",
+            "http, rejectedElsewhere, need not be its retry",
             "http, earlyLock, has read account outside the Saga fence",
             "http, refund, calls compensate() of the Saga fence", "http, failureInProcess, can take for a success",
             "dubbo, failureAfterEffect, can take for a success",
@@ -199,6 +201,17 @@ class SeataAgentStepRequestsIT {
                 .doesNotContain("Encode request error");
     }
 
+    @Test
+    void compensationByAnUncheckedServiceIsAnIncidentInsteadOfARetry() throws Exception {
+        assumeTrue(HAS_SAGA_ACTIONS, "older clients lack the annotation");
+        String xid = shop.begin(new Step("action", "debit", account.id() + "@unchecked@remote"));
+
+        assertThat(shop.rollback(xid)).isEqualTo("Rollbacked");
+
+        assertThat(account.balance()).isEqualTo(100);
+        eventually(() -> assertThat(newOutput()).contains(xid + ":late:refused", "lacks the header"));
+    }
+
     @ParameterizedTest
     @FieldSource("TRANSPORTS")
     void stateCannotDiscardADecline(String transport) throws Exception {
@@ -241,7 +254,7 @@ class SeataAgentStepRequestsIT {
     @MethodSource("mistakesOfCompensations")
     @CsvSource({"http, noRefund, always send that request", "http, secondService, of its database or service",
             "http, widerRefund, rows of account instead of 1", "http, twoFences, of its database or service",
-            "http, localFence, of its database or service"})
+            "http, localFence, of its database or service", "http, lostForwarding, of its database or service"})
     void compensationWithoutItsStepFails(String transport, String mistake, String reason) throws Exception {
         String failing = definition(transport, mistake).replace("\"Next\": \"Done\"", "\"Next\": \"Undo\"")
                 .replaceFirst(",\\s+\"Done\": \\{.*?}", "");
