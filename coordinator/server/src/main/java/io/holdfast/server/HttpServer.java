@@ -383,7 +383,7 @@ public final class HttpServer implements AutoCloseable {
         return Objects.requireNonNull(access.coordinatorOf(principal));
     }
 
-    SeataStatusEndpoint seataStatus() {
+    public SeataStatusEndpoint seataStatus() {
         return seataStatus;
     }
 

@@ -22,6 +22,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -36,6 +37,7 @@ import picocli.CommandLine;
 class BlockedRollbackTest {
 
     private final AtomicBoolean isRestored = new AtomicBoolean();
+    private final AtomicBoolean isSuspended = new AtomicBoolean();
     private RunningEngine engine;
     private TestServer server;
     private TxRun tx;
@@ -46,6 +48,7 @@ class BlockedRollbackTest {
                 (call, whenDone) -> whenDone
                         .accept(isRestored.get() ? new Result.Success(false) : new Result.Failure(FOREIGN_WRITE)));
         server = TestServer.starting(null);
+        server.server.seataStatus().start(() -> CompletableFuture.completedFuture(isSuspended.get()));
         server.server.serve(engine.coordinator(), registry -> {
         });
         tx = new TxRun("--server", server.server.url());
@@ -82,6 +85,16 @@ class BlockedRollbackTest {
         assertThat(run(0, "show order")).contains("(Seata XA)", "2: a refusal or veto, from shop");
         submit(new Command.Conclude("order", Decision.CANCEL));
         assertThat(run(0, "show order")).contains("0 of 1 rolled back");
+    }
+
+    @Test
+    void suspensionReplacesTheAdviceToRetry() {
+        block("a", "stock:1");
+        assertThat(run(0, "show a")).contains("tx retry a").doesNotContain("suspended after a restore");
+
+        isSuspended.set(true);
+        assertThat(run(0, "show a")).contains("suspended after a restore", "tx list --incidents")
+                .doesNotContain("tx retry a");
     }
 
     @Test

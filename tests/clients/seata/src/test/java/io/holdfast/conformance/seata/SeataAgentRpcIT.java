@@ -93,7 +93,7 @@ class SeataAgentRpcIT {
 
         eventually(() -> assertThat(deployment.server.output().lines())
                 .anyMatch(line -> line.contains(xid) && line.contains(reason)));
-        assertVetoed();
+        eventually(this::assertVetoed);
     }
 
     @Test
