@@ -17,7 +17,7 @@ unshare --net ip link set lo up || {
 }
 
 read -ra extra <<<"${HOLDFAST_MAVEN_ARGS:-}"
-maven=(mvn -B -q -ntp "${extra[@]}" -P 'nightly,!checked' -Dspotless.check.skip -Dholdfast.target=target/nightly-build
+maven=(mvn -B -q -ntp "${extra[@]}" -P 'nightly,!checked' -Dspotless.check.skip -Dholdfast.target=target/nightly-build -Dholdfast.seata=2.6.0
     -pl tests/clients/seata -am verify -Dsurefire.failIfNoSpecifiedTests=false '-Dholdfast.jvmOptions=-Xmx1g -XX:+UseParallelGC')
 "${maven[@]}" '-Dtest=SeataBenchmark#downloadLibraries' >&2 || exit 1
 unshare --net bash -c 'ip link set lo up && exec "$@"' - "${maven[@]}" --offline '-Dtest=SeataBenchmark#compare' >&2 || exit 1
