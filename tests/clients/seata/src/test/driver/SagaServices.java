@@ -92,8 +92,21 @@ public final class SagaServices {
                         ? FencedSagas.ACCOUNTS.debit(arguments[2], "Debit", arguments[2], 500)
                         : FencedSagas.debitWrongly(arguments[1], UUID.randomUUID().toString(), "Debit", arguments[2],
                                 40);
+        return postAsStep(arguments[0]);
+    }
+
+    /** Takes the headers of a compensation and of its step, and the account. Only the step, which arrives last, calls the card service. */
+    static Object overtake(ApplicationContext beans, String... arguments) {
+        String sagaId = UUID.randomUUID().toString();
+        handler = () -> FencedSagas.ACCOUNTS.refund(sagaId, "Debit", arguments[2], 40);
+        postAsStep(arguments[0]);
+        handler = () -> forward("/card", () -> FencedSagas.debitCard(sagaId, arguments[2], 40));
+        return postAsStep(arguments[1]);
+    }
+
+    private static int postAsStep(String header) {
         return new RestTemplate()
-                .exchange(RequestEntity.post(url).header("Holdfast-Saga-Step", arguments[0]).build(), String.class)
+                .exchange(RequestEntity.post(url).header("Holdfast-Saga-Step", header).build(), String.class)
                 .getStatusCodeValue();
     }
 

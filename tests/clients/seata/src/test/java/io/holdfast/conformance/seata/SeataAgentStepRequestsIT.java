@@ -330,8 +330,24 @@ class SeataAgentStepRequestsIT {
                 .isEqualTo(response);
     }
 
+    @Test
+    void requestThatItsCompensationHasOvertakenIsAnIncident() throws Exception {
+        String xid = shop.begin();
+
+        shop.scenario("", "SagaServices.overtake",
+                encode(xid, "", "pay.Refund", "FINAL_WRITE", "pay.Debit", "false", "first", "BACKWARD"),
+                header(xid, "pay.Debit", "COMPENSABLE_WRITE"), account.id());
+
+        assertThat(account.balance()).isEqualTo(60);
+        eventually(() -> assertThat(newOutput()).contains(xid + ":late:refused", "its compensation has overtaken it"));
+    }
+
     static String header(String xid, String name, String access) {
-        return Stream.of(xid, "", name, access, "", "false", "first", "FORWARD").map(
+        return encode(xid, "", name, access, "", "false", "first", "FORWARD");
+    }
+
+    private static String encode(String... fields) {
+        return Stream.of(fields).map(
                 field -> Base64.getUrlEncoder().withoutPadding().encodeToString(field.getBytes(StandardCharsets.UTF_8)))
                 .collect(Collectors.joining("."));
     }
