@@ -71,13 +71,18 @@ final class FenceLocations {
     private static @Nullable Completion store(Call request) {
         DataSource fence = source;
         String data = (String) request.arguments()[4];
-        if (fence != null && data != null && data.startsWith("{") && USES_FENCE.matcher(data).find()
+        if (fence != null && data != null && data.startsWith("{") && usesFence(data)
                 && isCovered(data)) {
             String named = BranchNote.FENCE_TABLE.addTo(data, FenceTableName.of(Objects.requireNonNull(handler)));
             request.arguments()[4] = RoutedActions.defaultOf(fence)
                     .map(location -> BranchNote.FENCE_LOCATION.addTo(named, location.fingerprint())).orElse(named);
         }
         return null;
+    }
+
+    /** @param data the JSON of a branch */
+    static boolean usesFence(String data) {
+        return USES_FENCE.matcher(data).find();
     }
 
     private static boolean isCovered(String data) {

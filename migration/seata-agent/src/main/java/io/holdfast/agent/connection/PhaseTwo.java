@@ -35,7 +35,7 @@ final class PhaseTwo {
         action = (String) call.argument(3);
         data = Objects.toString(call.arguments()[4], "");
         // A fenced Try cannot have called the Saga fence, so its Cancel has nothing to compensate there.
-        direction = call.name().equals("branchCommit") || data.contains("\"useTCCFence\":true")
+        direction = call.name().equals("branchCommit") || FenceLocations.usesFence(data)
                 ? Direction.FORWARD
                 : Direction.BACKWARD;
     }

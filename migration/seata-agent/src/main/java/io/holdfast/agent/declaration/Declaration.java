@@ -31,6 +31,8 @@ final class Declaration {
     };
 
     final @Nullable AnnotationDescription transaction;
+    /** That of the transaction. */
+    final @Nullable Propagation propagation;
     final boolean needsLock;
     /** Whether only annotations of types apply. */
     final boolean isImplicit;
@@ -55,6 +57,7 @@ final class Declaration {
         }
         sources.addAll(0, methods);
         transaction = sources.stream().flatMap(Marker.TRANSACTION::on).findFirst().orElse(null);
+        propagation = transaction == null ? null : Propagation.of(transaction);
         needsLock = sources.stream().flatMap(Marker.LOCK::on).findAny().isPresent();
         isImplicit = methods.stream().noneMatch(Marker::isAnyOn);
         actionNames = methods.stream().flatMap(Marker.ACTION::on)
@@ -91,9 +94,9 @@ final class Declaration {
     /** Whether this thread has the context that the transaction, or else the lock, demands. */
     boolean admits(boolean isLauncher) {
         boolean hasXid = Seata.xid() != null;
-        return transaction == null
+        return propagation == null
                 ? hasXid || Seata.requiresGlobalLock()
-                : Propagation.of(transaction).admits(hasXid, isLauncher);
+                : propagation.admits(hasXid, isLauncher);
     }
 
     /** The implementation and the methods that it overrides. */

@@ -8,7 +8,9 @@ import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Hook;
 import io.holdfast.agent.hook.Members;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -18,6 +20,9 @@ import org.jspecify.annotations.Nullable;
  * for a {@code Long}, and an additional key in a map.
  */
 final class JacksonContexts {
+
+    /** The start of a number with a fraction or an exponent. A match within a string costs only time. */
+    private static final Pattern DECIMAL = Pattern.compile("[:,\\[]\\s*+-?\\d++[.eE]");
 
     private JacksonContexts() {
     }
@@ -39,7 +44,8 @@ final class JacksonContexts {
 
     /** Without its type, an amount would become a {@code Double}. The client has already read the text, so its exceptions are unchanged. */
     private static void keepDecimals(Call call) throws ClassNotFoundException {
-        if (call.result() == null) {
+        if (call.result() == null
+                || call.argument(1) == Map.class && !DECIMAL.matcher((String) call.argument(0)).find()) {
             return;
         }
         Object mapper = Objects.requireNonNull(Members.field(call.target(), "defaultObjectMapper"));

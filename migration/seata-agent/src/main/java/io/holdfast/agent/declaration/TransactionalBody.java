@@ -46,7 +46,7 @@ final class TransactionalBody {
         if (transaction != null && xid == null) {
             return null;
         }
-        if (transaction != null && Propagation.of(transaction) != Propagation.SUPPORTS && Seata.mode() != Seata.Mode.AT
+        if (transaction != null && declaration.propagation != Propagation.SUPPORTS && Seata.mode() != Seata.Mode.AT
                 && Seata.mode() != Seata.Mode.XA) {
             throw new IllegalStateException(
                     Veto.refuse(method + " has @GlobalTransactional, but within an action or a state, its writes commit"
@@ -87,9 +87,10 @@ final class TransactionalBody {
     }
 
     private static IllegalStateException notApplied(Declaration declaration, String method, String remedy) {
-        AnnotationDescription transaction = declaration.transaction;
         return new IllegalStateException(Veto.refuse("the client has not applied "
-                + (transaction == null ? "@GlobalLock" : "@GlobalTransactional(" + Propagation.of(transaction) + ")")
+                + (declaration.propagation == null
+                        ? "@GlobalLock"
+                        : "@GlobalTransactional(" + declaration.propagation + ")")
                 + " to " + method + ". " + remedy));
     }
 

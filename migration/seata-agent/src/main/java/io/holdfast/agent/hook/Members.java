@@ -1,6 +1,6 @@
 package io.holdfast.agent.hook;
 
-import java.lang.invoke.MethodType;
+import java.lang.reflect.AccessibleObject;
 import java.lang.reflect.Field;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
@@ -18,14 +18,15 @@ import org.jspecify.annotations.Nullable;
 /** Reflective access to methods and fields of any visibility. A {@link Class} as the target selects its static members. Thread-safe. */
 public final class Members {
 
-    private static final ClassValue<Map<String, List<Method>>> METHODS = new ClassValue<Map<String, List<Method>>>() {
+    private static final ClassValue<Map<String, List<Overload>>> METHODS = new ClassValue<Map<String, List<Overload>>>() {
         @Override
-        protected Map<String, List<Method>> computeValue(Class<?> type) {
+        protected Map<String, List<Overload>> computeValue(Class<?> type) {
             List<Method> methods = new ArrayList<>(Arrays.asList(type.getMethods()));
             for (Class<?> each = type; each != null; each = each.getSuperclass()) {
                 methods.addAll(Arrays.asList(each.getDeclaredMethods()));
             }
-            return methods.stream().collect(Collectors.groupingBy(Method::getName));
+            return methods.stream().collect(
+                    Collectors.groupingBy(Method::getName, Collectors.mapping(Overload::new, Collectors.toList())));
         }
     };
 
@@ -60,9 +61,9 @@ public final class Members {
 
     private static @Nullable Object invokeByName(Class<?> type, Object target, String name,
             @Nullable Object[] arguments) {
-        for (Method method : METHODS.get(type).getOrDefault(name, Collections.emptyList())) {
-            if (accepts(method.getParameterTypes(), arguments)) {
-                return invoke(method, target, arguments);
+        for (Overload overload : METHODS.get(type).getOrDefault(name, Collections.emptyList())) {
+            if (overload.accepts(arguments)) {
+                return invoke(overload.method, target, arguments);
             }
         }
         throw missing(target, name);
@@ -71,8 +72,7 @@ public final class Members {
     /** Like {@link #call}, for an overload that its arguments do not determine. */
     public static @Nullable Object invoke(Method method, Object target, @Nullable Object... arguments) {
         try {
-            method.setAccessible(true);
-            return method.invoke(target, arguments);
+            return open(method).invoke(target, arguments);
         } catch (InvocationTargetException e) {
             throw Members.<RuntimeException>rethrow(e.getTargetException());
         } catch (IllegalAccessException e) {
@@ -90,8 +90,7 @@ public final class Members {
 
     public static @Nullable Object read(Object target, Field field) {
         try {
-            field.setAccessible(true);
-            return field.get(target);
+            return open(field).get(target);
         } catch (IllegalAccessException e) {
             throw new IllegalStateException(e);
         }
@@ -110,21 +109,15 @@ public final class Members {
         if (field == null) {
             throw missing(target, name);
         }
-        field.setAccessible(true);
-        return field;
+        return open(field);
     }
 
-    private static boolean accepts(Class<?>[] types, @Nullable Object[] arguments) {
-        if (types.length != arguments.length) {
-            return false;
+    /** Each {@code setAccessible} would check the module again. */
+    private static <T extends AccessibleObject> T open(T member) {
+        if (!member.isAccessible()) {
+            member.setAccessible(true);
         }
-        for (int i = 0; i < types.length; i++) {
-            Class<?> boxed = types[i].isPrimitive() ? MethodType.methodType(types[i]).wrap().returnType() : types[i];
-            if (arguments[i] == null ? types[i].isPrimitive() : !boxed.isInstance(arguments[i])) {
-                return false;
-            }
-        }
-        return true;
+        return member;
     }
 
     private static Class<?> typeOf(Object target) {
