@@ -17,6 +17,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.holdfast.api.OngoingException;
 import io.holdfast.api.Operation;
 import io.holdfast.api.RejectedException;
+import io.holdfast.fence.internal.LateEffects;
 import io.holdfast.fence.internal.SqlErrors;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
@@ -115,12 +116,17 @@ abstract class FenceContract {
     }
 
     /** The same, with a method that writes and then ends in this way. */
-    private void deliverAndFail(Fence fence, Operation operation, Exception end) {
+    private void deliverAndFail(Fence fence, Operation operation, Exception end) throws SQLException {
         BranchCall call = call(gid, operation);
+        long began = System.nanoTime();
         assertThatThrownBy(() -> fence.pass(delivery(call), () -> {
             write(call);
             throw end;
         })).isSameAs(end);
+        // A slow failure can hide a timeout, so this fence would delay the next call.
+        if (fence.kind().equals("intent") && System.nanoTime() - began >= LateEffects.SHORTEST_TIMEOUT.toNanos()) {
+            expire();
+        }
     }
 
     /** As code does that was written for connections of its own. */
