@@ -416,9 +416,18 @@ public final class Machines {
 
     /** Changes the row as a recovery in another process does. */
     public boolean overtaken(String order, Item item) {
+        claim(order);
+        return pay(order, item);
+    }
+
+    public String reserveWhileClaimed(String order) {
+        claim(order);
+        return reserve(order);
+    }
+
+    private static void claim(String order) {
         new JdbcTemplate(DATABASE)
                 .update("update seata_state_machine_inst set gmt_updated = '2020-01-01' where business_key = ?", order);
-        return pay(order, item);
     }
 
     /** Outlasts the timeouts, and lets another thread ask for a compensation. */

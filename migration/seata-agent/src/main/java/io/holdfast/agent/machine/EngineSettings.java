@@ -56,7 +56,7 @@ final class EngineSettings {
         return REGISTERED_ID.matcher((String) Members.get(state, "getId")).matches();
     }
 
-    /** After its timeout, an instance begins no further state, but its last one may still run. */
+    /** Its last state may still run afterwards. An {@link InstanceClaim} prevents any further one. */
     boolean hasTimedOut(Instance instance) {
         return hasPassed("getTransOperationTimeout", Members.call(instance.target, "getGmtUpdated"))
                 && instance.states().stream().filter(state -> Instance.hasStatus(state, "RU"))

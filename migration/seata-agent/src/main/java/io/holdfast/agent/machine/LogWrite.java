@@ -60,6 +60,9 @@ final class LogWrite {
         }
     }
 
+    /** The names of the tables, after their configured prefix. */
+    private static final String STATES = "state_inst";
+    private static final String INSTANCES = "state_machine_inst";
     private static final Pattern STATEMENT = Pattern.compile(
             "(?s)(?:INSERT INTO|UPDATE) (?<table>\\S*state_(?:machine_def|machine_inst|inst))\\b(?<rest>.*)");
 
@@ -106,6 +109,7 @@ final class LogWrite {
             count = statement.executeUpdate();
             if (count > 0) {
                 requireUnchanged(connection);
+                requireClaim(connection);
             }
             connection.commit();
         } catch (Throwable e) {
@@ -119,6 +123,13 @@ final class LogWrite {
         }
         connection.setAutoCommit(autoCommits);
         return count;
+    }
+
+    private void requireClaim(Connection connection) throws SQLException {
+        if (sql.startsWith("INSERT") && table.endsWith(STATES)) {
+            InstanceClaim.hold(new Instance(Members.get(row, "getStateMachineInstance")), connection,
+                    table.substring(0, table.length() - STATES.length()) + INSTANCES);
+        }
     }
 
     private void requireUnchanged(Connection connection) throws SQLException {

@@ -43,8 +43,12 @@ public final class MachineChecks {
                 Hook.onSeata("saga.engine.store.db.AbstractStore",
                         ElementMatchers.named("executeUpdate").and(ElementMatchers.takesArguments(3)), LogWrite::enter),
                 Hook.onSeata(EngineSettings.STORE, "recordStateMachineRestarted", call -> {
-                    InstanceClaim.awaitDistinctTime(new Instance(call.argument(0)));
-                    return afterReturn(call, () -> Cancellation.record(call));
+                    Instance instance = new Instance(call.argument(0));
+                    InstanceClaim.awaitDistinctTime(instance);
+                    return afterReturn(call, () -> {
+                        InstanceClaim.requireKnownStates(instance, call.target());
+                        Cancellation.record(call);
+                    });
                 }),
                 Hook.onSeata(DECISIONS, "decideOnEndState",
                         call -> afterReturn(call, () -> Outcomes.ofEnd(new Run(call.argument(0))))),

@@ -193,6 +193,39 @@ class SeataAgentMachineLogIT {
     }
 
     @Test
+    void runThatARecoveryHasClaimedBeginsNoFurtherState() throws Exception {
+        deploy(SALE.replace("\"reserve\"", "\"reserveWhileClaimed\""));
+
+        assertThatThrownBy(() -> start("")).hasMessageContaining("its next state was not begun");
+
+        assertThat(order.effects()).containsExactly("reserve");
+        assertThat(database.column("select name from seata_state_inst where machine_inst_id = '"
+                + stored("id").getFirst() + "'")).containsExactly("Reserve");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"compensate", "forward"})
+    void recoveryThatHasMissedAStateIsRefused(String recovery) throws Exception {
+        deploy(SALE.replace("reserve", "reserveInChinese"));
+        assertThatThrownBy(() -> start("")).hasMessageContaining("output_params would change");
+        String xid = stored("id").getFirst();
+        database.execute("update seata_state_machine_inst set gmt_updated = '2020-01-01'",
+                "update seata_state_inst set gmt_started = '2020-01-01'");
+        // It stands for the earlier run, whose insertion commits while the claim waits for the row.
+        database.execute("create trigger late_state before update on seata_state_machine_inst for each row"
+                + " insert ignore into seata_state_inst (machine_inst_id, id, name, type, status, is_for_update, gmt_started)"
+                + " values (new.id, 'late', 'Pay', 'ServiceTask', 'RU', true, '2020-01-02')");
+        try {
+            assertThatThrownBy(() -> shop.scenario("", "Machines." + recovery, xid))
+                    .hasMessageContaining("has begun another state");
+        } finally {
+            database.execute("drop trigger late_state");
+        }
+
+        assertThat(order.effects()).containsExactly("reserve");
+    }
+
+    @Test
     void changedEndIsNotStored() throws Exception {
         assertThatThrownBy(() -> start("票")).hasMessageContaining("end_params would change");
 
