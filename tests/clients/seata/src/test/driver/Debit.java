@@ -30,7 +30,9 @@ public interface Debit extends Action {
         public void run(@BusinessActionContextParameter(paramName = "account") String account) {
             String sagaId = sagaId(BusinessActionContextUtil.getContext());
             String[] parts = account.split("@", -1);
-            if (account.endsWith(REMOTE)) {
+            if (account.endsWith("@dubbo" + REMOTE)) {
+                callOverDubbo(() -> FencedSagas.ACCOUNTS.debit(sagaId, "debit", parts[0], AMOUNT));
+            } else if (account.endsWith(REMOTE)) {
                 SagaServices.post("/debit", () -> FencedSagas.ACCOUNTS.debit(sagaId, "debit", parts[0], AMOUNT));
             } else if (!(parts.length == 1
                     ? FencedSagas.ACCOUNTS.debit(sagaId, "debit", account, AMOUNT)
@@ -47,9 +49,20 @@ public interface Debit extends Action {
             if (account.endsWith("@noRefund" + REMOTE)) {
                 return true;
             }
+            if (account.endsWith("@dubbo" + REMOTE)) {
+                return callOverDubbo(refund);
+            }
             return account.endsWith(REMOTE)
                     ? SagaServices.post(account.contains("@unchecked") ? "/unchecked" : "/refund", refund::getAsBoolean)
                     : refund.getAsBoolean();
+        }
+
+        private static boolean callOverDubbo(BooleanSupplier work) {
+            try {
+                return SagaServices.call("dubbo", work::getAsBoolean);
+            } catch (Exception e) {
+                throw new IllegalStateException(e);
+            }
         }
 
         private static String sagaId(BusinessActionContext context) {

@@ -346,7 +346,7 @@ public final class SagaServices {
         return request.getResponseCode() == status;
     }
 
-    private static synchronized boolean call(String transport, Callable<Object> work) throws Exception {
+    static synchronized boolean call(String transport, Callable<Object> work) throws Exception {
         if (transport.equals("http")) {
             return post("/", work);
         }

@@ -30,7 +30,19 @@ public final class DubboCalls {
     static Stream<Hook> hooks() {
         return Stream.concat(onCalls(DubboCalls::invoke), Stream.of(
                 Hook.on(nameEndsWith("DubboTransactionPropagationFilter"), named("invoke"),
-                        DubboCalls::keepSuspended)));
+                        DubboCalls::keepSuspended),
+                Hook.on(named("io.seata.core.context.RootContext"), named("getBranchType"),
+                        DubboCalls::nameSagaAction)));
+    }
+
+    /** Dubbo's filter uses the former API, which throws for the branch type of a Saga action. */
+    private static @Nullable Completion nameSagaAction(Call call) throws ClassNotFoundException {
+        if (Seata.isLegacyFacade(call.type()) && Seata.mode() == Seata.Mode.SAGA_ANNOTATION) {
+            call.returnInstead(Members.field(
+                    Class.forName("io.seata.core.model.BranchType", true, call.type().getClassLoader()),
+                    Seata.Mode.SAGA.name()));
+        }
+        return null;
     }
 
     /** Older clients have one filter for both sides, which would take the call of a handler for a request, and bind its xid again. */

@@ -68,6 +68,11 @@ public final class Seata {
         return loader != null && (Boolean) Members.get(context(), "requireGlobalLock");
     }
 
+    /** Whether the class only delegates to a client in {@code org.apache.seata}. */
+    public static boolean isLegacyFacade(Class<?> type) {
+        return prefix.equals(APACHE) && type.getName().startsWith(LEGACY);
+    }
+
     /** Also notes where the client is. Since 2.1, the classes in {@code io.seata} only delegate. */
     static boolean isClass(String className, String loadedName, @Nullable ClassLoader owner) {
         if (owner == null || !loadedName.endsWith(className)) {

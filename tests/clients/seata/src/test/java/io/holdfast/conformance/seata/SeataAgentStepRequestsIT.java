@@ -178,10 +178,11 @@ class SeataAgentStepRequestsIT {
         assertThat(pay(payout, amount)).contains(expected).startsWith(usage.equals("none") ? "FA/null" : "UN/null");
     }
 
-    @Test
-    void sagaActionIsCompensatedByItsService() throws Exception {
+    @ParameterizedTest
+    @CsvSource({"@remote", "@dubbo@remote"})
+    void sagaActionIsCompensatedByItsService(String route) throws Exception {
         assumeTrue(HAS_SAGA_ACTIONS, "older clients lack the annotation");
-        String xid = shop.begin(new Step("action", "debit", account.id() + "@remote"));
+        String xid = shop.begin(new Step("action", "debit", account.id() + route));
         assertThat(account.balance()).isEqualTo(40);
 
         assertThat(shop.rollback(xid)).isEqualTo("Rollbacked");
