@@ -10,6 +10,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Predicate;
@@ -63,9 +64,16 @@ final class Condition {
     }
 
     private boolean matchesOneRow(TargetTable table, List<Map<Integer, Object>> parameterSets) throws SQLException {
+        return exactKey(table, parameterSets).isPresent();
+    }
+
+    /** The primary or unique key for which each parameter set names one row. */
+    Optional<List<String>> exactKey(TargetTable table, List<Map<Integer, Object>> parameterSets) throws SQLException {
         Predicate<List<String>> isExact = key -> determines(key) && key.stream().noneMatch(column -> parameterSets
                 .stream().anyMatch(set -> table.column(column).isConvertedFor(valueOf(column, set))));
-        return isExact.test(table.primaryKey()) || table.uniqueKeys().stream().anyMatch(isExact);
+        return isExact.test(table.primaryKey())
+                ? Optional.of(table.primaryKey())
+                : table.uniqueKeys().stream().filter(isExact).findFirst();
     }
 
     boolean determines(List<String> key) {

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -109,6 +110,14 @@ final class Outcome {
         return condition.determines(key) && IntStream.range(0, counts.length).allMatch(i -> counts[i] == 0
                 || counts[i] <= 1 && recorded
                         .contains(before.keyOf(key, column -> condition.valueOf(column, parameterSets.get(i)))));
+    }
+
+    /** How many values of the key the parameter sets that have written a row name. Two spellings of one value count twice. */
+    long countWrittenValues(Condition condition, List<String> key) {
+        return IntStream.range(0, counts.length).filter(i -> counts[i] > 0)
+                .mapToObj(i -> key.stream().map(column -> condition.valueOf(column, parameterSets.get(i)))
+                        .collect(Collectors.toList()))
+                .distinct().count();
     }
 
     Unverifiable mismatch() {

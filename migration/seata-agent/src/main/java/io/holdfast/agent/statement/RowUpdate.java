@@ -29,11 +29,19 @@ final class RowUpdate implements Effect.Write {
         // The recorded rows are locked, so only this statement can have changed them.
         boolean isCovered = outcome.total() == before.countChangedRows(outcome.after, key)
                 || outcome.hasEachAddressedRow(condition)
-                || outcome.total() == before.size() && condition.isRepeatable(outcome.table, outcome.parameterSets)
+                || (outcome.total() == before.size() || repeatsRecordedRows(outcome))
+                        && condition.isRepeatable(outcome.table, outcome.parameterSets)
                         && outcome.countsMatchedRows();
         if (!isCovered) {
             throw outcome.mismatch();
         }
         MissedRows.requireDecided(outcome, condition);
+    }
+
+    /** A batch counts a row once for each element that names it. */
+    private boolean repeatsRecordedRows(Outcome outcome) throws SQLException {
+        return outcome.total() > outcome.before.size() && condition.exactKey(outcome.table, outcome.parameterSets)
+                .filter(key -> Collections.disjoint(assigned, key))
+                .filter(key -> outcome.countWrittenValues(condition, key) == outcome.before.size()).isPresent();
     }
 }

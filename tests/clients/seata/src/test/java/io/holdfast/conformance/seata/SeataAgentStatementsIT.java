@@ -126,6 +126,22 @@ class SeataAgentStatementsIT {
     }
 
     @Test
+    void batchCanRepeatAUniqueKey() throws SQLException {
+        orders.execute("create table shelf (id int primary key, sku int unique, free int)",
+                "insert into shelf values (1, 11, 10), (2, 12, 10), (3, 13, 0)");
+        String xid = shop.begin();
+
+        assertThat(
+                shop.scenario(xid, "AtStatements.run", "update shelf set free = free - 4 where sku = ? and free >= 4",
+                        "1=11 add add add 1=12 add 1=13 add batch"))
+                .isEmpty();
+
+        assertThat(orders.column("select free from shelf order by id")).containsExactly("2", "6", "0");
+        assertThat(shop.rollback(xid)).isEqualTo("Rollbacked");
+        assertThat(orders.column("select free from shelf order by id")).containsExactly("10", "10", "0");
+    }
+
+    @Test
     void insertWhoseReturnedRowsWouldBeLostIsRefused() throws SQLException {
         assumeTrue(dialect == Dialect.POSTGRESQL);
 
