@@ -42,6 +42,7 @@ public final class AbandonedRequests {
             case Request.OfResource branch -> branch.branchType() == BranchType.TCC
                     ? failBranch(coordinator, invocation, xid)
                     : flagMissingWrite(coordinator, invocation, xid);
+            case Request.BranchReport veto when veto.isVeto() -> BranchRequests.recordVeto(incidents, invocation, veto);
             case Request.BranchReport report -> BranchReports.recordLoss(incidents, invocation, report);
             default -> incidents.record(Incident.LOST_REPORT, xid, "end", invocation.origin(), Payload.EMPTY);
         };

@@ -94,21 +94,27 @@ final class BranchRequests {
 
     /** The agent has refused work, or has seen it fail. A transaction that has already committed lacks that work. */
     CompletableFuture<byte[]> veto(Coordinator coordinator, Invocation invocation, Request.BranchReport veto) {
-        String reason = new String(veto.data(), 0, Math.min(veto.data().length, MAX_REASON_BYTES),
-                StandardCharsets.UTF_8);
         LOG.atWarn().addKeyValue("gid", veto.xid()).addKeyValue("application", invocation.client().application())
-                .addKeyValue("reason", reason.replaceAll("\\p{Cntrl}", " ")).log("the agent has vetoed a transaction");
+                .addKeyValue("reason", reasonOf(veto).replaceAll("\\p{Cntrl}", " "))
+                .log("the agent has vetoed a transaction");
         return forbidCommit(coordinator, invocation, veto.xid(), ResourceType.AT).thenCompose(reply -> {
             Transaction transaction = GlobalRequests.ownTransaction(reply);
             // With another status, it comes from phase 2, where a rollback can lose work too.
             return veto.status() != BranchStatus.PHASE_ONE_FAILED
                     || transaction != null && Statuses.isCommitted(transaction)
-                            ? incidents
-                                    .record(Incident.REFUSED_BRANCH, veto.xid(), "refused", invocation.origin(),
-                                            Payload.of(reason.getBytes(StandardCharsets.UTF_8)))
-                                    .thenApply(recorded -> Messages.branchReported())
+                            ? recordVeto(incidents, invocation, veto).thenApply(recorded -> Messages.branchReported())
                             : CompletableFuture.completedFuture(Messages.branchReported());
         });
+    }
+
+    static CompletableFuture<?> recordVeto(Incident.Recorder incidents, Invocation invocation,
+            Request.BranchReport veto) {
+        return incidents.record(Incident.REFUSED_BRANCH, veto.xid(), "refused", invocation.origin(),
+                Payload.of(reasonOf(veto).getBytes(StandardCharsets.UTF_8)));
+    }
+
+    private static String reasonOf(Request.BranchReport veto) {
+        return new String(veto.data(), 0, Math.min(veto.data().length, MAX_REASON_BYTES), StandardCharsets.UTF_8);
     }
 
     /** An application does not expect this refusal, and may commit without noticing it. */

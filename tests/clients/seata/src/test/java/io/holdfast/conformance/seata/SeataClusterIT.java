@@ -153,17 +153,21 @@ class SeataClusterIT {
         List<Server> followers = followers();
         String xid;
         String atXid;
+        String vetoedXid;
         try (RawClient client = RawClient.java(isolated, "interrupted")) {
             xid = client.begin(Requests.TCC, "stock", "");
             atXid = client.begin();
+            vetoedXid = client.begin();
             long branchId = isolated.get("transactions/" + xid).at("/branches/0/branchId").asLong();
             for (Server follower : followers) {
                 follower.kill();
             }
             int registration = client.send(Requests.branch(xid, Requests.TCC, "wallet", ""));
             int write = client.send(Requests.branch(atXid, Requests.AT, "jdbc:mysql://db.invalid/shop", "outage:1"));
+            int veto = client.send(Requests.branchFailure(vetoedXid, Long.MIN_VALUE));
             assertThat(client.call(Requests.context(xid, branchId, "{}")).isSuccess()).isFalse();
             assertThat(client.response(write).isSuccess()).isFalse();
+            assertThat(client.response(veto).isSuccess()).isFalse();
             assertThat(client.response(registration).isSuccess()).isFalse();
         }
         // With one follower, only the node whose log has the registration can be elected.
@@ -172,6 +176,8 @@ class SeataClusterIT {
 
         eventually(
                 () -> assertThat(isolated.get("transactions?parent=" + atXid).toString()).contains("REFUSED_BRANCH"));
+        eventually(() -> assertThat(isolated.get("transactions?parent=" + vetoedXid).toString())
+                .contains(vetoedXid + ":late:refused"));
         assumeTrue(isolated.get("transactions/" + xid).path("branches").size() == 2, "the leader had already resigned");
         try (RawClient client = RawClient.java(isolated, "interrupted")) {
             client.send(Requests.commit(xid));
