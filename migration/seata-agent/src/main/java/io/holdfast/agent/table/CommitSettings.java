@@ -11,6 +11,8 @@ import java.util.stream.Collectors;
 public final class CommitSettings {
 
     private static final String POSTGRES = "select name || '=on' from unnest(array['fsync', 'synchronous_commit']) name where current_setting(name) = 'off'"
+            + " union all select 'synchronous_commit=on' where current_setting('synchronous_commit') = 'local'"
+            + " and current_setting('synchronous_standby_names') <> ''"
             // Only a warning reveals a cancelled wait for the standby.
             + " union all select 'client_min_messages=warning' where current_setting('client_min_messages') = 'error'"
             + " and current_setting('synchronous_standby_names') <> ''";

@@ -14,6 +14,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.condition.EnabledIf;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A PostgreSQL server whose commits stop being durable while a transaction is in progress. */
 @Tag("nightly")
@@ -104,15 +106,16 @@ class SeataAgentDurabilityIT {
         shop.scenario("", "FencedSagas.run", Database.newId(), "tally", "1", "true", preparation, write);
     }
 
-    @Test
-    void suppressedWarningsAreRefusedWithAStandby() throws Exception {
-        configure("client_min_messages", "error");
+    @ParameterizedTest
+    @CsvSource({"client_min_messages, error, warning", "synchronous_commit, local, on"})
+    void settingThatCanMissTheStandbyIsRefused(String setting, String unsafe, String safe) throws Exception {
+        configure(setting, unsafe);
         configure("synchronous_standby_names", "absent");
 
         // It changes no row, so it never waits for the standby.
         eventually(() -> assertThat(
                 shop.scenario(shop.begin(), "Sessions.proxied", "update account set balance = 0 where id = ''"))
-                .contains("set client_min_messages=warning"));
+                .contains("set " + setting + "=" + safe));
     }
 
     @Test
