@@ -9,12 +9,22 @@ import org.apache.seata.rm.tcc.api.BusinessActionContext;
 import org.apache.seata.rm.tcc.api.LocalTCC;
 import org.apache.seata.rm.tcc.api.TwoPhaseBusinessAction;
 import org.springframework.context.ApplicationContext;
+import org.springframework.context.annotation.AnnotatedBeanDefinitionReader;
+import org.springframework.http.MediaType;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.mock.web.MockServletContext;
 import org.springframework.test.util.ReflectionTestUtils;
+import org.springframework.test.web.servlet.MockMvc;
 import org.springframework.test.web.servlet.request.MockMvcRequestBuilders;
 import org.springframework.test.web.servlet.setup.MockMvcBuilders;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RestController;
+import org.springframework.web.context.support.GenericWebApplicationContext;
+import org.springframework.web.servlet.config.annotation.DelegatingWebMvcConfiguration;
+import org.springframework.web.servlet.function.HandlerFilterFunction;
+import org.springframework.web.servlet.function.RouterFunction;
+import org.springframework.web.servlet.function.RouterFunctions;
+import org.springframework.web.servlet.function.ServerResponse;
 
 /** Methods that report their outcome by a code, which their callers ignore. */
 @LocalTCC
@@ -50,7 +60,48 @@ public interface Declines {
             execute(beans, Stream.of(arguments).skip(2));
             return envelope(arguments[1]);
         };
-        return arguments[0].equals("http") ? post(handler) : callRpc(arguments[0], handler);
+        return switch (arguments[0]) {
+            case "http" -> post(handler);
+            case "router" -> route(handler, (request, next) -> next.handle(request));
+            default -> callRpc(arguments[0], handler);
+        };
+    }
+
+    /** Takes what the filter of a router does. It responds with a text, which is no envelope. */
+    static Object fromRouterFilter(ApplicationContext beans, String... usage) throws Exception {
+        return route(() -> {
+            if (usage[0].equals("catches")) {
+                throw new ArithmeticException("insufficient funds");
+            }
+            return ServerResponse.status(409).build();
+        }, (request, next) -> {
+            try {
+                if (!usage[0].equals("skips")) {
+                    next.handle(request);
+                }
+            } catch (ArithmeticException e) {
+                return ServerResponse.ok().body(e.getMessage());
+            }
+            return ServerResponse.status(usage[0].equals("reports") ? 409 : 200).body("later");
+        });
+    }
+
+    private static Object route(Callable<Object> handler, HandlerFilterFunction<ServerResponse, ServerResponse> filter)
+            throws Exception {
+        String xid = RootContext.unbind();
+        GenericWebApplicationContext context = new GenericWebApplicationContext(new MockServletContext());
+        new AnnotatedBeanDefinitionReader(context).register(DelegatingWebMvcConfiguration.class);
+        context.registerBean(RouterFunction.class, () -> RouterFunctions.route().POST("/", request -> {
+            RootContext.bind(xid);
+            Object result = handler.call();
+            return result instanceof ServerResponse response
+                    ? response
+                    : ServerResponse.ok().contentType(MediaType.APPLICATION_JSON).body(result);
+        }).filter(filter).build());
+        try (context) {
+            context.refresh();
+            return send(MockMvcBuilders.webAppContextSetup(context).build(), xid);
+        }
     }
 
     static Object callRpc(String transport, Callable<Object> handler) throws ClassNotFoundException {
@@ -64,10 +115,14 @@ public interface Declines {
 
     private static Object post(Callable<Object> handler) throws Exception {
         String xid = RootContext.unbind();
-        return MockMvcBuilders.standaloneSetup(new Controller(() -> {
+        return send(MockMvcBuilders.standaloneSetup(new Controller(() -> {
             RootContext.bind(xid);
             return handler.call();
-        })).build().perform(MockMvcRequestBuilders.post("/").header("TX_XID", xid).header("Holdfast-Seata-Xid", xid))
+        })).build(), xid);
+    }
+
+    private static String send(MockMvc server, String xid) throws Exception {
+        return server.perform(MockMvcRequestBuilders.post("/").header("TX_XID", xid).header("Holdfast-Seata-Xid", xid))
                 .andReturn().getResponse().getContentAsString();
     }
 

@@ -18,7 +18,6 @@ import org.jspecify.annotations.Nullable;
 final class HandledExceptions {
 
     static final String MVC = "org.springframework.web.servlet.";
-    static final String BODY_WRITER = MVC + "mvc.method.annotation.AbstractMessageConverterMethodProcessor";
     static final int FIRST_ERROR_STATUS = 400;
     /** The check of the handler that this thread is running. */
     private static final ThreadLocal<@Nullable Runnable> PENDING = new ThreadLocal<>();
@@ -36,12 +35,7 @@ final class HandledExceptions {
                                 : null),
                 Hook.on(named(MVC + "function.HandlerFilterFunction"), named("ofErrorHandler"),
                         HandledExceptions::watchRouter),
-                // The caller can commit as soon as the body is flushed.
-                Hook.on(named(BODY_WRITER),
-                        named("writeWithMessageConverters"), call -> {
-                            checkCurrent();
-                            return null;
-                        }));
+                MvcBodies.hook(body -> checkCurrent()));
     }
 
     static void checkCurrent() {

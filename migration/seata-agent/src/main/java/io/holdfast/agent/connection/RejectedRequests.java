@@ -41,11 +41,9 @@ final class RejectedRequests {
                         RejectedRequests::noteFlush),
                 Hook.onSeata("rm.AbstractResourceManager", "branchRegister",
                         call -> call.argument(0).toString().equals("AT") ? null : noteWrite()),
-                // The caller can commit as soon as the body is flushed.
-                Hook.on(named(HandledExceptions.BODY_WRITER), named("writeWithMessageConverters"), call -> {
+                MvcBodies.hook(body -> {
                     checkCurrent();
-                    Optional.ofNullable(CURRENT.get()).ifPresent(request -> request.checkBody(call.arguments()[0]));
-                    return null;
+                    Optional.ofNullable(CURRENT.get()).ifPresent(request -> request.checkBody(body));
                 }),
                 ServletEntries.hookOnResponses(call -> RejectedRequests::checkCurrent,
                         "setStatus", "sendError", "sendRedirect"));

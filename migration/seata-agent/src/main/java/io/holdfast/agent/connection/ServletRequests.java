@@ -28,7 +28,7 @@ final class ServletRequests {
         return Stream.of(RejectedRequests.hooks(), ServletEntries.hooksOnSending(ServletRequests::beforeSending),
                 Stream.of(UndeliveredVetoes.hookOnControllers(), ServletEntries.hook(ServletRequests::serve),
                         ServletEntries.hook(ServletRequests::receiveRetry)),
-                SubstitutedResponses.hooks(), HandlerAdvice.hooks()).flatMap(Function.identity())
+                SubstitutedResponses.hooks(), HandlerAdvice.hooks(), RouterFilters.hooks()).flatMap(Function.identity())
                 .collect(Collectors.toList());
     }
 

@@ -56,8 +56,7 @@ final class StepRequests {
                     application = StepReport.digest(call.arguments()[0]);
                     return null;
                 }), ServletEntries.hook(StepRequests::serveServlet),
-                        Hook.on(named(HandledExceptions.BODY_WRITER), named("writeWithMessageConverters"),
-                                call -> respondWith(call.arguments()[0])),
+                        MvcBodies.hook(StepRequests::respondWith),
                         Hook.on(named(HandledExceptions.MVC + "DispatcherServlet"), named("processHandlerException"),
                                 call -> noteException()),
                         DubboCalls.onImplementations(StepRequests::serveDubbo)),

@@ -76,6 +76,14 @@ final class SubstitutedResponses {
         current().ifPresent(SubstitutedResponses::check);
     }
 
+    void enterInterceptors() {
+        stage = Stage.INTERCEPTORS;
+    }
+
+    void enterHandler() {
+        stage = Stage.HANDLER;
+    }
+
     void noteFailure() {
         hasFailed = true;
     }
@@ -122,7 +130,7 @@ final class SubstitutedResponses {
         };
     }
 
-    private static boolean isError(Object status) {
+    static boolean isError(Object status) {
         return (Integer) status >= HttpURLConnection.HTTP_BAD_REQUEST;
     }
 

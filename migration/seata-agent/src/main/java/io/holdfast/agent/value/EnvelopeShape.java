@@ -96,12 +96,18 @@ final class EnvelopeShape {
                 .map(Method::getName).filter(name -> isRecord || ACCESSOR_PREFIX.matcher(name).find())
                 .forEach(name -> byName.put(ACCESSOR_PREFIX.matcher(name).replaceFirst(""),
                         result -> Members.call(result, name)));
-        for (Field field : type.getFields()) {
-            if (!Modifier.isStatic(field.getModifiers())) {
-                byName.putIfAbsent(field.getName(), result -> Members.read(result, field));
-            }
+        for (Class<?> each = type; each != null; each = each.getSuperclass()) {
+            Stream.of(each.getDeclaredFields()).filter(field -> isExposed(field, type))
+                    .forEach(field -> byName.putIfAbsent(field.getName(), result -> Members.read(result, field)));
         }
         return byName;
+    }
+
+    /** Whether it is public, or has a fluent accessor such as {@code code()}. */
+    private static boolean isExposed(Field field, Class<?> type) {
+        return !Modifier.isStatic(field.getModifiers()) && (Modifier.isPublic(field.getModifiers())
+                || Stream.of(type.getMethods()).anyMatch(method -> method.getName().equals(field.getName())
+                        && method.getParameterCount() == 0 && method.getReturnType().equals(field.getType())));
     }
 
     boolean has(Property property) {

@@ -9,6 +9,7 @@ import java.net.HttpURLConnection;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -40,6 +41,9 @@ public final class FailureResults {
             String text = result.toString();
             return text.length() <= MAX_JSON_LENGTH && text.trim().startsWith("{")
                     && reportsFailure(JSON.readValue(text, Map.class), isNested);
+        }
+        if (result instanceof Optional) {
+            return isFailure(((Optional<?>) result).orElse(null));
         }
         if (result.getClass().getName().equals(RESPONSE_ENTITY)) {
             return (Integer) Members.get(Members.get(result, "getStatusCode"),

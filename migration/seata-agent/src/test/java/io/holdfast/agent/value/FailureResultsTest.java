@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.holdfast.agent.setting.Waiver;
 import java.io.IOException;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -33,6 +34,19 @@ class FailureResultsTest {
         public Fluent success() {
             code = 200;
             return this;
+        }
+    }
+
+    static final class Accessors {
+        private final int code = 500;
+        private final String msg = "sold out";
+
+        public int code() {
+            return code;
+        }
+
+        public String msg() {
+            return msg;
         }
     }
 
@@ -84,7 +98,15 @@ class FailureResultsTest {
         assertThat(FailureResults.isFailure(new Response(409, "sold out"))).isTrue();
         assertThat(FailureResults.isFailure(new Response(0, "done"))).isFalse();
         assertThat(FailureResults.isFailure(new Fields())).isTrue();
+        assertThat(FailureResults.isFailure(new Accessors())).isTrue();
         assertThat(FailureResults.isFailure("sold out")).isFalse();
+    }
+
+    @Test
+    void optionalIsJudgedByItsValue() {
+        assertThat(FailureResults.isFailure(Optional.of(new Response(409, "sold out")))).isTrue();
+        assertThat(FailureResults.isFailure(Optional.of(new Response(0, "done")))).isFalse();
+        assertThat(FailureResults.isFailure(Optional.empty())).isFalse();
     }
 
     @Test

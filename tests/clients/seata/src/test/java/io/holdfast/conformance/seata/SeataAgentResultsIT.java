@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.FieldSource;
 
 /** The agent with results that report a failure in place of an exception. */
@@ -19,7 +20,7 @@ import org.junit.jupiter.params.provider.FieldSource;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class SeataAgentResultsIT {
 
-    static final List<String> TRANSPORTS = List.of("http", "dubbo", "injvm", "netty");
+    static final List<String> TRANSPORTS = List.of("http", "router", "dubbo", "injvm", "netty");
 
     private static final String REASON = "has returned a failure as a java.util.HashMap";
 
@@ -59,6 +60,26 @@ class SeataAgentResultsIT {
 
         assertThat(shop.commit(xid)).isEqualTo("Committed");
         assertThat(account.balance()).isEqualTo(105);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"catches, has replaced the failure", "replaces, has replaced the failure",
+            "skips, instead of the handler"})
+    void filterOfARouterCannotHideAFailure(String usage, String reason) throws Exception {
+        String xid = shop.begin(account.add(5));
+
+        shop.scenario(xid, "Declines.fromRouterFilter", usage);
+
+        assertVetoed(shop, xid, reason);
+    }
+
+    @Test
+    void filterOfARouterCanReportAFailure() throws Exception {
+        String xid = shop.begin();
+
+        assertThat(shop.scenario(xid, "Declines.fromRouterFilter", "reports")).isEqualTo("later");
+
+        assertThat(shop.commit(xid)).isEqualTo("Committed");
     }
 
     @Test
