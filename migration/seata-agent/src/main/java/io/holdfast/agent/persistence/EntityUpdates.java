@@ -21,6 +21,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class EntityUpdates {
 
+    private static final String ACTIONS = "org.hibernate.engine.spi.ActionQueue";
+    private static final ThreadLocal<Boolean> IS_FLUSHING = ThreadLocal.withInitial(() -> false);
+
     private EntityUpdates() {
     }
 
@@ -29,8 +32,18 @@ final class EntityUpdates {
                 Hook.on(named("org.hibernate.event.internal.DefaultDeleteEventListener"), named("deleteEntity"),
                         EntityUpdates::delete),
                 // Queries between the updates would split their JDBC batches.
-                Hook.on(named("org.hibernate.engine.spi.ActionQueue"), named("executeActions").and(takesArguments(0)),
-                        EntityUpdates::flush));
+                Hook.on(named(ACTIONS), named("executeActions").and(takesArguments(0)),
+                        EntityUpdates::flush),
+                Hook.on(named(ACTIONS), named("executeActions").and(takesArguments(1)), call -> {
+                    boolean wasFlushing = IS_FLUSHING.get();
+                    IS_FLUSHING.set(true);
+                    return () -> IS_FLUSHING.set(wasFlushing);
+                }));
+    }
+
+    /** Whether Hibernate is writing the values of its entities. */
+    static boolean isFlushing() {
+        return IS_FLUSHING.get();
     }
 
     private static @Nullable Completion flush(Call call) {
@@ -69,7 +82,7 @@ final class EntityUpdates {
                 && stale.stream().anyMatch(isWritten)) {
             throw new IllegalStateException(Veto.refuse("the row of an entity " + entity.name()
                     + " may have changed since it was loaded, as after a global rollback or another update, and Hibernate would overwrite that."
-                    + " Repeat the transaction, or load the entity with a locking read"));
+                    + " Repeat the transaction, or load the entity with a locking read. After an SQL or JPQL update of its row, detach it and load it again"));
         }
     }
 

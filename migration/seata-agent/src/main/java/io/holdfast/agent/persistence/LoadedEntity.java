@@ -24,6 +24,9 @@ final class LoadedEntity {
     /** Hibernate's entries, which a refresh replaces. */
     private static final Set<Object> UPDATED_WHILE_STALE = Collections
             .synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
+    /** The entries whose row a statement has written past their entity. */
+    private static final Set<Object> BYPASSED = Collections
+            .synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
 
     private final Object session;
     private final Object instance;
@@ -95,11 +98,15 @@ final class LoadedEntity {
         return UPDATED_WHILE_STALE.contains(entry);
     }
 
-    /** False once its local transaction has written or locked the row, and while it has no values. */
+    void markBypassed() {
+        BYPASSED.add(entry);
+    }
+
+    /** False while it has no values, and from a write or lock of its session until another statement writes the row. */
     boolean canBeStale() {
         String status = ((Enum<?>) Members.get(entry, "getStatus")).name();
         return (status.equals("READ_ONLY") || status.equals("MANAGED") && Members.call(entry, "getLoadedState") != null)
-                && !locksRow(Members.get(entry, "getLockMode"));
+                && (!locksRow(Members.get(entry, "getLockMode")) || BYPASSED.contains(entry));
     }
 
     /** Locks the row, and returns the indexes of the properties that may have been loaded with other values. */
@@ -109,9 +116,15 @@ final class LoadedEntity {
             return Collections.emptyList();
         }
         List<LoadedValue> values = values();
-        return Stream.concat(values.stream().filter(value -> !value.isComparable()).map(value -> value.property),
-                staleAmong(values.stream().filter(LoadedValue::isComparable).collect(Collectors.toList())).stream())
+        List<Integer> stale = Stream
+                .concat(values.stream().filter(value -> !value.isComparable()).map(value -> value.property),
+                        staleAmong(values.stream().filter(LoadedValue::isComparable).collect(Collectors.toList()))
+                                .stream())
                 .collect(Collectors.toList());
+        if (stale.isEmpty()) {
+            BYPASSED.remove(entry);
+        }
+        return stale;
     }
 
     private List<Integer> staleAmong(List<LoadedValue> values) {

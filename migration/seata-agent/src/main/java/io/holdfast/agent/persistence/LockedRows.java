@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** The primary keys that a locking read has matched. Immutable. */
+/** The primary keys that a locking read or a write has matched. Immutable. */
 final class LockedRows {
 
     private final String table;

@@ -17,12 +17,13 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.WeakHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Refuses a locking read of a row whose entity has older values, because Hibernate keeps those. It starts from the rows that the client
- * has locked, and so covers each form of the read, also by other frameworks on the same connection. Thread-safe.
+ * has locked or written, and so covers each form of the read, also by other frameworks on the same connection. Thread-safe.
  */
 final class StaleEntities {
 
@@ -69,15 +70,24 @@ final class StaleEntities {
         List<Object> attempts = ATTEMPTS.get();
         if (attempts != null) {
             attempts.add(call.argument(0));
+        } else if (!EntityUpdates.isFlushing()) {
+            sessionOf(call.target()).ifPresent(session -> {
+                LockedRows written = new LockedRows(call.argument(0));
+                LoadedEntity.allOf(session).stream().filter(written::mayInclude).forEach(LoadedEntity::markBypassed);
+            });
         }
         return null;
     }
 
+    private static Optional<Object> sessionOf(Object executor) {
+        Object statement = Objects.requireNonNull(Members.field(executor, "statementProxy"));
+        return Optional.ofNullable(SESSIONS.get(Members.get(statement, "getConnectionProxy"))).map(WeakReference::get)
+                .filter(session -> (Boolean) Members.get(session, "isOpen"));
+    }
+
     private static @Nullable Completion lock(Call call) {
-        Object statement = Objects.requireNonNull(Members.field(call.target(), "statementProxy"));
-        WeakReference<Object> user = SESSIONS.get(Members.get(statement, "getConnectionProxy"));
-        Object session = user == null ? null : user.get();
-        if (session == null || !(Boolean) Members.get(session, "isOpen")) {
+        Object session = sessionOf(call.target()).orElse(null);
+        if (session == null) {
             return null;
         }
         List<Object> attempts = new ArrayList<>();

@@ -258,6 +258,18 @@ class SeataAgentPersistenceIT {
     }
 
     @Test
+    void lockedEntityIsComparedAgainAfterAnUpdateOfItsRow() throws Exception {
+        assertRefused(STALE, "lockFind addJdbc lockQuery add");
+        assertRefused(OVERWRITE, "lockFind addJdbc add");
+        assertRefused(OVERWRITE, "add flush addJdbc add");
+        assertThat(account.balance()).isEqualTo(100);
+
+        commit("lockFind addJdbc");
+        commit("lockFind add flush addJdbc clear lockFind add");
+        assertThat(account.balance()).isEqualTo(140);
+    }
+
+    @Test
     void dynamicUpdateDoesNotHideAnUndoneValueFromALock() throws Exception {
         createPouches();
         assertRefused(STALE, "addPoints undo flush lockPouch", changePouch(1, "balance = 0"));
