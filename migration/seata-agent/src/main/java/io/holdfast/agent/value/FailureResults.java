@@ -6,6 +6,7 @@ import io.holdfast.agent.setting.Waiver;
 import io.holdfast.agent.value.EnvelopeShape.Property;
 import java.io.IOException;
 import java.net.HttpURLConnection;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -41,6 +42,11 @@ public final class FailureResults {
             String text = result.toString();
             return text.length() <= MAX_JSON_LENGTH && text.trim().startsWith("{")
                     && reportsFailure(JSON.readValue(text, Map.class), isNested);
+        }
+        if (result instanceof byte[]) {
+            byte[] bytes = (byte[]) result;
+            return bytes.length <= MAX_JSON_LENGTH
+                    && reportsFailure(new String(bytes, StandardCharsets.UTF_8), isNested);
         }
         if (result instanceof Optional) {
             return isFailure(((Optional<?>) result).orElse(null));

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.holdfast.agent.setting.Waiver;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -88,6 +89,7 @@ class FailureResultsTest {
         String failure = "{\"code\": 500, \"msg\": \"sold out\"}";
 
         assertThat(FailureResults.isFailure(failure)).isTrue();
+        assertThat(FailureResults.isFailure(failure.getBytes(StandardCharsets.UTF_8))).isTrue();
         assertThat(FailureResults.isFailure(new ObjectMapper().readTree(failure))).isTrue();
         assertThat(FailureResults.isFailure(failure.replace("500", "200"))).isFalse();
         assertThat(FailureResults.isFailure("{sold out")).isFalse();
