@@ -43,12 +43,19 @@ final class FencedSagas {
         return ACCOUNTS.debit(arguments[0], STEP, arguments[1], Integer.parseInt(arguments[2]));
     }
 
-    /** Like another service, it has a data source of its own. */
     static boolean debitCard(String sagaId, String account, int amount) {
+        return cards().debit(sagaId, "Card", account, amount);
+    }
+
+    static boolean refundCard(String sagaId, String account, int amount) {
+        return cards().refund(sagaId, "Card", account, amount);
+    }
+
+    /** Like another service, it has a data source of its own. */
+    private static Accounts cards() {
         DataSource cards = new DelegatingDataSource(DATABASE);
         return new Accounts(new JdbcTemplate(cards),
-                new SagaFence("card", cards, new DataSourceTransactionManager(cards)))
-                .debit(sagaId, "Card", account, amount);
+                new SagaFence("card", cards, new DataSourceTransactionManager(cards)));
     }
 
     static boolean debitAfter(Runnable preparation, String sagaId, String step, String account, int amount) {
@@ -114,6 +121,13 @@ final class FencedSagas {
             case "firstDeclined" ->
                 FENCE.run(sagaId, "Limit", account, () -> false) || FENCE.run(sagaId, step, account, work);
             case "noCall" -> true;
+            case "passedValue" -> {
+                int[] taken = {0};
+                yield FENCE.run(sagaId, step, account, () -> {
+                    taken[0] = amount;
+                    return work.getAsBoolean();
+                }) && taken[0] > 0;
+            }
             case "laterTask" ->
                 FENCE.run(sagaId, step, account, work) && CompletableFuture.supplyAsync(work::getAsBoolean).join();
             case "caughtException" -> CompletableFuture.completedFuture(work)

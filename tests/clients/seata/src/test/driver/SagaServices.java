@@ -136,6 +136,9 @@ public final class SagaServices {
         if (mistake.equals("newKey") || mistake.equals("secondRequest")) {
             call(transport, debit);
         }
+        if (mistake.startsWith("gateway")) {
+            return Gateways.debit(mistake, sagaId, account, amount, debit);
+        }
         if (mistake.equals("noRequest")) {
             return true;
         }
@@ -300,6 +303,13 @@ public final class SagaServices {
         if (mistake.equals("earlierFee")) {
             FencedSagas.ACCOUNTS.debit(sagaId, "Fee", account, 5);
         }
+        if (mistake.equals("gatewayFee")) {
+            try {
+                return debit(transport, mistake, sagaId, step, account, amount) ? "OK" : "DECLINED";
+            } catch (IllegalStateException e) {
+                return "DECLINED";
+            }
+        }
         try {
             return call(transport, () -> switch (mistake) {
                 case "copiedDecline" -> ResponseEntity.status(409).header("Holdfast-Saga-Outcome", "declined").body("");
@@ -318,6 +328,11 @@ public final class SagaServices {
             throws Exception {
         if (mistake.equals("earlierFee")) {
             FencedSagas.ACCOUNTS.refund(sagaId, "Fee", account, 5);
+        }
+        if (mistake.equals("gatewayFee") || mistake.startsWith("gatewayRoute")) {
+            return call(mistake.endsWith("Fee") ? "dubbo" : transport,
+                    () -> FencedSagas.refundCard(sagaId, account, mistake.endsWith("Fee") ? 2 : amount)
+                            && FencedSagas.ACCOUNTS.refund(sagaId, step, account, amount));
         }
         if (mistake.equals("noRefund")) {
             return true;
@@ -366,7 +381,7 @@ public final class SagaServices {
     }
 
     /** For a handler, whose caller has the lock. */
-    private static boolean forward(String path, Callable<Object> work) {
+    static boolean forward(String path, Callable<Object> work) {
         return send(cardUrl + path, work);
     }
 
@@ -375,7 +390,7 @@ public final class SagaServices {
         return !new RestTemplate().postForObject(target, "", String.class).contains("false");
     }
 
-    private static String suspend(Callable<Object> work) {
+    static String suspend(Callable<Object> work) {
         try {
             return Handoffs.propagate(Propagation.NOT_SUPPORTED, () -> work.call() == null ? "" : "done");
         } catch (Throwable e) {

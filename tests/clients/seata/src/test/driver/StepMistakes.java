@@ -91,7 +91,9 @@ final class StepMistakes {
             case "caughtException", "failure" -> () -> {
                 throw new ArithmeticException("insufficient funds");
             };
-            case "firstDeclined", "secondCall", "noFence", "otherStep", "renamedStep", "noCall", "laterTask" -> debit;
+            case "firstDeclined", "secondCall", "noFence", "otherStep", "renamedStep", "noCall", "laterTask",
+                    "passedValue" ->
+                debit;
             default -> throw new IllegalArgumentException(mistake);
         };
     }

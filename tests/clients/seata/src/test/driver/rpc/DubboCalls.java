@@ -112,6 +112,17 @@ public final class DubboCalls {
         }
     }
 
+    public static final class StepHider implements Filter {
+        static final String HEADER = "Holdfast-Saga-Step";
+        static volatile Object hidden;
+
+        @Override
+        public Result invoke(Invoker<?> invoker, Invocation invocation) {
+            hidden = invocation.getObjectAttachments().remove(HEADER);
+            return invoker.invoke(invocation);
+        }
+    }
+
     /** Erases the failure of a response in place. */
     public static final class Eraser implements Filter, Filter.Listener {
         @Override
@@ -133,6 +144,8 @@ public final class DubboCalls {
     private static final ApplicationConfig APPLICATION = new ApplicationConfig("driver");
     /** The version of a provider without filters. */
     private static final String UNFILTERED = "2";
+    /** The call of a provider, which keeps its context. */
+    private static final String NESTED = "seata,retries=0,nested=true";
     private static final Map<String, Integer> PORTS = new HashMap<>();
 
     private static volatile Callable<String> handler;
@@ -142,6 +155,11 @@ public final class DubboCalls {
     }
 
     static void call(String protocol, String propagation, Callable<String> work) throws Exception {
+        callAsStep(protocol, propagation, work, null);
+    }
+
+    /** @param step the header of a calling step, or null */
+    static void callAsStep(String protocol, String propagation, Callable<String> work, String step) throws Exception {
         if (protocol.equals("stub")) {
             callStub(propagation, work);
             return;
@@ -201,6 +219,9 @@ public final class DubboCalls {
             if (propagation.equals("seata,attachedAsync")) {
                 RpcContext.getClientAttachment().setAttachment("async", "true");
             }
+            if (step != null) {
+                RpcContext.getClientAttachment().setAttachment(StepHider.HEADER, step);
+            }
             if (propagation.equals("marker")) {
                 RpcContext.getContext().setAttachment("Holdfast-Seata-Xid", RootContext.getXID());
             }
@@ -220,8 +241,33 @@ public final class DubboCalls {
                 throw new IllegalStateException("the provider has returned " + result);
             }
         } finally {
-            RpcContext.removeContext();
+            if (!propagation.equals(NESTED)) {
+                RpcContext.removeContext();
+            }
         }
+    }
+
+    /** Calls a provider that calls a second one, after its own work. */
+    static Object callChain(Callable<Object> own, Callable<String> next) throws Exception {
+        return report(() -> {
+            own.call();
+            call("dubbo", NESTED, next);
+            return "done";
+        }, reference -> {
+            reference.setRetries(0);
+            reference.setUrl("dubbo://127.0.0.1:" + PORTS.get("dubbo"));
+        });
+    }
+
+    /** The filter of the first provider hides its step from it, and then forwards that, as Dubbo does without the agent. */
+    static Object callChainWithoutAgent(Callable<String> next) throws Exception {
+        return report(() -> {
+            callAsStep("dubbo", NESTED, next, (String) StepHider.hidden);
+            return "done";
+        }, reference -> {
+            reference.setVersion("stepless");
+            reference.setUrl("dubbo://127.0.0.1:" + PORTS.get("dubbo"));
+        });
     }
 
     /** Returns the result of the handler, whatever its class. */
@@ -310,6 +356,7 @@ public final class DubboCalls {
         filters.addExtension("fallback", Fallback.class);
         filters.addExtension("eraser", Eraser.class);
         filters.addExtension("anonymizer", Anonymizer.class);
+        filters.addExtension("stepless", StepHider.class);
         ServiceConfig<Stock> service = new ServiceConfig<>();
         service.setApplication(APPLICATION);
         service.setRegistry(new RegistryConfig(RegistryConfig.NO_AVAILABLE));
@@ -326,6 +373,7 @@ public final class DubboCalls {
 
         exportVariant(service, UNFILTERED, variant -> variant.setFilter("-default"));
         exportVariant(service, "anonymous", variant -> variant.setFilter("anonymizer"));
+        exportVariant(service, "stepless", variant -> variant.setFilter("stepless"));
         exportVariant(service, "cache", variant -> variant.setCache("expiring"));
         exportVariant(service, "fallback", variant -> variant.setFilter("fallback"));
         exportVariant(service, "eraser", variant -> variant.setFilter("eraser"));

@@ -49,8 +49,7 @@ final class RejectedRpcs {
                 Hook.onSeata("integration.grpc.interceptor.server.ServerListenerProxy", "onHalfClose",
                         call -> serve(GrpcServers.xidOf(call.target()), () -> call.failure() != null)),
                 GrpcServers.onCallbacks(call -> FAILED::remove),
-                Hook.on(nameStartsWith("io.grpc.stub.ServerCalls$"), namedOneOf("onHalfClose", "onError"),
-                        RejectedRpcs::watchHandler),
+                GrpcServers.onHandlers(RejectedRpcs::watchHandler),
                 Hook.on(named("io.grpc.internal.ServerCallImpl"), named("close"), RejectedRpcs::close));
     }
 

@@ -11,6 +11,7 @@ import io.holdfast.agent.hook.Seata;
 import io.holdfast.agent.protocol.Veto;
 import io.holdfast.agent.setting.Waiver;
 import io.holdfast.agent.sql.Database;
+import io.holdfast.agent.value.CapturedHolders;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Arrays;
@@ -144,7 +145,14 @@ final class SagaFences {
         }
         FencedWork fenced = FencedWork.enterStep(phase, step, connection);
         try {
+            CapturedHolders holders = new CapturedHolders(work);
             boolean hasSucceeded = work.getAsBoolean();
+            if (hasSucceeded && !Waiver.PARTIAL_FENCE.lists(step) && holders.haveChanged()) {
+                throw new IllegalStateException(Veto.refuse("the work of the step '" + step
+                        + "' passes a value to its method, but a retry skips that work. Store the value in a row with the sagaId,"
+                        + " and read it after the fence. If nothing depends on it, list the step in "
+                        + Waiver.PARTIAL_FENCE.property()));
+            }
             StepCalls.current().ifPresent(calls -> calls.checkWork(phase, step, hasSucceeded));
             if (hasSucceeded) {
                 fenced.completeStep();

@@ -2,6 +2,7 @@ package io.holdfast.agent.connection;
 
 import io.holdfast.agent.handoff.LeakedXids;
 import io.holdfast.agent.handoff.MisplacedXid;
+import io.holdfast.agent.handoff.OutboundStep;
 import io.holdfast.agent.handoff.RepeatedLaunchers;
 import io.holdfast.agent.handoff.RequestMarker;
 import io.holdfast.agent.hook.Call;
@@ -43,7 +44,9 @@ final class ServletRequests {
                 ? null
                 : MisplacedXid.followResponse(received, () -> (Boolean) Members.get(call.argument(1), "isCommitted"));
         Runnable checkStatus = received == null ? null : RejectedRequests.serve(call, received);
-        Runnable checkHandler = received == null ? null : SubstitutedResponses.serve(call, received);
+        Runnable checkHandler = received == null && !isOfStep(call.argument(0))
+                ? null
+                : SubstitutedResponses.serve(call, received);
         Completion leave = EarlyResponses.enterRequest();
         IS_SERVING.set(true);
         return () -> {
@@ -86,6 +89,10 @@ final class ServletRequests {
         SubstitutedResponses.checkCurrent();
         HandledExceptions.checkCurrent();
         return null;
+    }
+
+    private static boolean isOfStep(Object request) {
+        return Members.has(request, "getHeader") && Members.call(request, "getHeader", OutboundStep.HEADER) != null;
     }
 
     private static @Nullable String xidOf(Object request) {

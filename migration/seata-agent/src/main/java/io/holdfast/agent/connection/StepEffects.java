@@ -18,6 +18,8 @@ final class StepEffects {
 
     /** Those that it has run itself, each after its database. */
     private final Set<String> ownKeys = ConcurrentHashMap.newKeySet();
+    /** The same, as a {@link StepReport} names them. */
+    private final Set<String> ownDigests = ConcurrentHashMap.newKeySet();
     private final Set<String> reportedKeys = ConcurrentHashMap.newKeySet();
     private final Set<String> operations = ConcurrentHashMap.newKeySet();
     private final Set<Destination> inDoubt = ConcurrentHashMap.newKeySet();
@@ -26,6 +28,10 @@ final class StepEffects {
 
     void addKey(String key) {
         add(ownKeys, key);
+    }
+
+    void addOwnDigest(String digest) {
+        add(ownDigests, digest);
     }
 
     void addCalls(OutboundStep attempt) {
@@ -57,6 +63,22 @@ final class StepEffects {
                 .filter(earlier -> declared.checksEffects() && attempt.hasBypassed(earlier.address,
                         later -> later.operation.equals(earlier.operation), declared.hasRemoteFence()))
                 .findFirst().map(earlier -> describeBypass(declared, earlier));
+    }
+
+    /**
+     * For a request of the step, whose sender has no report of an attempt that has timed out.
+     *
+     * @param reported the keys of its own {@link StepReport}
+     */
+    Optional<String> objectionToRoute(StepDeclaration declared, boolean hasCalledFence, OutboundStep attempt,
+            Set<String> reported) {
+        return declared.site == Site.REMOTE && declared.needsFence()
+                && (hasCalledFence && !StepReport.covers(reported, reportedKeys)
+                        || attempt.hasWritingCalls() && !StepReport.covers(reported, ownDigests))
+                                ? Optional.of(
+                                        "an earlier request has taken effect elsewhere: in its own fence, or in that of"
+                                                + " another service. Choose between them only by the inputs of the step, and send one request per state and service")
+                                : Optional.empty();
     }
 
     /**

@@ -65,6 +65,7 @@ final class StepOutcome {
         } else if (!isDeclined) {
             inEffect.add(key);
             keys.ownEffects().addKey(key);
+            names.ifPresent(named -> keys.ownEffects().addOwnDigest(named.key));
         }
         names.filter(named -> !isDeclined).ifPresent(named -> reportedKeys.add(named.key));
     }
@@ -135,9 +136,18 @@ final class StepOutcome {
     Optional<String> objectionToOmission() {
         Compensation compensation = declared.compensation;
         return compensation == null
-                ? keys.ownEffects().objectionToRetry(declared, inEffect, outbound)
+                ? objectionToRetry()
                 : keys.effectsUndoneBy(compensation).objectionToCompensation(declared, compensation.step, compensated,
                         databases, outbound, allReportedKeys());
+    }
+
+    private Optional<String> objectionToRetry() {
+        Optional<String> route = objectionToRoute();
+        return route.isPresent() ? route : keys.ownEffects().objectionToRetry(declared, inEffect, outbound);
+    }
+
+    private Optional<String> objectionToRoute() {
+        return keys.ownEffects().objectionToRoute(declared, !completed.isEmpty(), outbound, allReportedKeys());
     }
 
     /** @param application the digest of the application id, or empty */
@@ -167,12 +177,17 @@ final class StepOutcome {
 
     /** Whether it has declined, and none of its finished calls can be in effect. */
     boolean isOnlyDecline() {
-        return hasDecline() && !hasEffect() && failed.isEmpty() && !outbound.objectionToSuccess().isPresent();
+        return hasDecline() && !hasEffect() && failed.isEmpty() && !outbound.objectionToSuccess().isPresent()
+                && !objectionToRoute().isPresent();
     }
 
     /** Whether it must be idempotent, but has neither called the fence nor left that to another service. */
     boolean hasSkippedFence() {
-        return declared.needsFence() && declared.access != Access.PHASE_TWO && completed.isEmpty()
-                && !outbound.hasWritingCalls();
+        return declared.needsFence() && declared.access != Access.PHASE_TWO && isEmpty();
+    }
+
+    /** Whether it has neither completed a call of the fence nor sent a writing request. */
+    boolean isEmpty() {
+        return completed.isEmpty() && !outbound.hasWritingCalls();
     }
 }

@@ -3,6 +3,7 @@ package io.holdfast.agent.connection;
 import static net.bytebuddy.matcher.ElementMatchers.named;
 
 import io.holdfast.agent.handoff.DubboCalls;
+import io.holdfast.agent.handoff.DubboReports;
 import io.holdfast.agent.handoff.GrpcServers;
 import io.holdfast.agent.handoff.OutboundStep;
 import io.holdfast.agent.handoff.StepReport;
@@ -14,6 +15,7 @@ import io.holdfast.agent.protocol.Veto;
 import io.holdfast.agent.setting.Waiver;
 import io.holdfast.agent.value.FailureResults;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -70,6 +72,9 @@ final class StepRequests {
                         .onRequests(headers -> serve(headers.get(OutboundStep.HEADER), null, request -> {
                         })),
                 Stream.of(Hook.on(named("io.grpc.internal.ServerCallImpl"), named("close"), StepRequests::closeGrpc),
+                        GrpcServers.onHandlers(call -> call.name().equals("onError")
+                                ? noteException()
+                                : () -> Optional.ofNullable(call.failure()).ifPresent(failure -> noteException())),
                         GrpcServers.onMessages(message -> current().ifPresent(request -> request.message = message)),
                         GrpcServers.onCallbacks(call -> call.name().equals("halfClosed")
                                 ? () -> current().filter(request -> !request.hasResponded && call.failure() == null)
@@ -147,7 +152,8 @@ final class StepRequests {
                 request.respond(DubboCalls.valueOf(call));
             }
             if (call.result() != null) {
-                Members.call(call.result(), "setAttachment", StepReport.HEADER, request.report().format());
+                DubboReports.attach(call.target(), call.argument(0), Objects.requireNonNull(call.result()),
+                        request.report());
             }
         });
     }
@@ -200,6 +206,10 @@ final class StepRequests {
             return Optional.of("it reports a success after a refusal, an exception, setRollbackOnly() or a fallback."
                     + " Respond with an error");
         }
+        Optional<String> substitution = findSubstitution();
+        if (substitution.isPresent()) {
+            return substitution;
+        }
         if (result != null && !isLookup() && state.stepCalls().expectsSuccess() && FailureResults.isFailure(result)) {
             return Optional.of("it returns " + FailureResults.describe(result)
                     + ", which its caller can take for a success. Throw, or decline within the Saga fence");
@@ -212,6 +222,16 @@ final class StepRequests {
                             + declared.fenceWaiver().property());
         }
         return Optional.empty();
+    }
+
+    /** A framework can also handle the request as a filter, and then calls the fence or another service. */
+    private Optional<String> findSubstitution() {
+        return SubstitutedResponses.current().filter(served -> exchange != null && !Waiver.LOCAL_ROLLBACKS.isSet())
+                .flatMap(served -> !served.hasReachedServlet() && !isLookup() && declared.needsFence()
+                        && state.stepCalls().outcome().isEmpty()
+                                ? Optional.of(
+                                        "a filter has responded instead of the handler. Respond with an error status")
+                                : served.findSubstitution());
     }
 
     private boolean isLookup() {

@@ -26,15 +26,16 @@ final class SubstitutedResponses {
 
     private static final ThreadLocal<@Nullable SubstitutedResponses> CURRENT = new ThreadLocal<>();
 
-    private final String xid;
+    /** Null for a request that only has the header of a step, which {@link StepRequests} fails instead. */
+    private final @Nullable String xid;
     private final Object request;
     private final Object response;
     private Stage stage = Stage.FILTERS;
     /** Whether the servlet has thrown, or has had an error status. */
     private boolean hasFailed;
-    private boolean isVetoed;
+    private @Nullable String substitution;
 
-    private SubstitutedResponses(Call entry, String xid) {
+    private SubstitutedResponses(Call entry, @Nullable String xid) {
         this.xid = xid;
         request = entry.argument(0);
         response = entry.argument(1);
@@ -61,7 +62,7 @@ final class SubstitutedResponses {
     }
 
     /** Returns the code that ends the request. */
-    static Runnable serve(Call entry, String xid) {
+    static Runnable serve(Call entry, @Nullable String xid) {
         SubstitutedResponses served = new SubstitutedResponses(entry, xid);
         CURRENT.set(served);
         return () -> {
@@ -74,6 +75,16 @@ final class SubstitutedResponses {
 
     static void checkCurrent() {
         current().ifPresent(SubstitutedResponses::check);
+    }
+
+    /** Describes it, if the response so far is one. */
+    Optional<String> findSubstitution() {
+        check();
+        return Optional.ofNullable(substitution);
+    }
+
+    boolean hasReachedServlet() {
+        return stage != Stage.FILTERS;
     }
 
     void enterInterceptors() {
@@ -145,24 +156,24 @@ final class SubstitutedResponses {
     }
 
     private void check() {
-        if (isVetoed || !isSubstituted()) {
+        if (substitution != null || !isSubstituted()) {
             return;
         }
         int status = (Integer) Members.get(response, "getStatus");
-        isVetoed = status < HttpURLConnection.HTTP_BAD_REQUEST && status != HttpURLConnection.HTTP_NOT_MODIFIED;
-        if (isVetoed) {
+        if (status < HttpURLConnection.HTTP_BAD_REQUEST && status != HttpURLConnection.HTTP_NOT_MODIFIED) {
             String event = hasFailed
                     ? "a filter or advice has replaced the failure of the handler"
                     : "a filter or interceptor has responded instead of the handler";
-            LocalRollbacks.preventCommit(xid,
-                    event + ", with the HTTP status " + status + ". Set an error status before the body");
+            substitution = event + ", with the HTTP status " + status + ". Set an error status before the body";
+            LocalRollbacks.preventCommit(xid, substitution);
         }
     }
 
     /** A filter can also be a cache for reads without the xid, or a framework that binds the xid and handles the request. */
     private boolean isSubstituted() {
-        return hasFailed || stage == Stage.INTERCEPTORS || stage == Stage.FILTERS && ForwardedXid.isIgnored()
-                && (xid.equals(Members.call(request, "getHeader", "TX_XID"))
-                        || HttpRule.isWriting(Members.get(request, "getMethod")));
+        return hasFailed || stage == Stage.INTERCEPTORS
+                || stage == Stage.FILTERS && xid != null && ForwardedXid.isIgnored()
+                        && (xid.equals(Members.call(request, "getHeader", "TX_XID"))
+                                || HttpRule.isWriting(Members.get(request, "getMethod")));
     }
 }

@@ -4,6 +4,8 @@ import static net.bytebuddy.matcher.ElementMatchers.nameEndsWith;
 import static net.bytebuddy.matcher.ElementMatchers.named;
 
 import io.holdfast.agent.handoff.DubboCalls;
+import io.holdfast.agent.handoff.DubboReports;
+import io.holdfast.agent.handoff.OutboundStep;
 import io.holdfast.agent.hook.Call;
 import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Hook;
@@ -12,9 +14,10 @@ import io.holdfast.agent.protocol.Veto;
 import io.holdfast.agent.setting.Waiver;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Vetoes a transaction if the cache or a filter of a Dubbo provider reports a success that its implementation has not returned. */
+/** Vetoes a transaction, or fails the request of a step or phase 2, if the cache or a filter of a Dubbo provider reports a success that its implementation has not returned. */
 final class SubstitutedRpcResponses {
 
     private static final ThreadLocal<@Nullable Request> CURRENT = new ThreadLocal<>();
@@ -48,7 +51,8 @@ final class SubstitutedRpcResponses {
     private static @Nullable Completion watch(Call call, Object invoker, Object invocation) {
         Request outer = CURRENT.get();
         String xid = DubboCalls.attachment(invocation, "TX_XID");
-        if (xid == null || outer != null && outer.invocation == invocation
+        if (xid == null && DubboCalls.attachment(invocation, OutboundStep.HEADER) == null
+                || outer != null && outer.invocation == invocation
                 || "$echo".equals(Members.call(invocation, "getMethodName"))) {
             return null;
         }
@@ -60,18 +64,24 @@ final class SubstitutedRpcResponses {
         CURRENT.set(request);
         return () -> {
             CURRENT.set(outer);
-            if (!request.hasSucceeded && !DubboCalls.hasFailed(call)) {
-                veto(xid, String.valueOf(Members.call(url, "getServiceInterface")));
+            if (!request.hasSucceeded && !DubboCalls.hasFailed(call) && (xid != null
+                    || !DubboReports.isDeclined(invoker, invocation, Objects.requireNonNull(call.result())))) {
+                refuse(xid, String.valueOf(Members.call(url, "getServiceInterface")));
             }
         };
     }
 
-    private static void veto(String xid, String service) {
-        if (!Waiver.FALLBACKS.lists(service)) {
-            Veto.cast(xid, "a cache or filter of the Dubbo provider of " + service
-                    + " has responded with a result, although the method has failed or has not run. Respond with an exception."
-                    + " If the method only reads or is optional, list the interface in " + Waiver.FALLBACKS.property());
-            Veto.requireDelivered(xid);
+    private static void refuse(@Nullable String xid, String service) {
+        if (Waiver.FALLBACKS.lists(service)) {
+            return;
         }
+        String reason = "a cache or filter of the Dubbo provider of " + service
+                + " has responded with a result, although the method has failed or has not run. Respond with an exception."
+                + " If the method only reads or is optional, list the interface in " + Waiver.FALLBACKS.property();
+        if (xid == null) {
+            throw new IllegalStateException(Veto.refuse(reason));
+        }
+        Veto.cast(xid, reason);
+        Veto.requireDelivered(xid);
     }
 }

@@ -32,7 +32,8 @@ public final class DubboCalls {
                 Hook.on(nameEndsWith("DubboTransactionPropagationFilter"), named("invoke"),
                         DubboCalls::keepSuspended),
                 Hook.on(named("io.seata.core.context.RootContext"), named("getBranchType"),
-                        DubboCalls::nameSagaAction)));
+                        DubboCalls::nameSagaAction),
+                DubboReports.hook()));
     }
 
     /** Dubbo's filter uses the former API, which throws for the branch type of a Saga action. */
@@ -133,7 +134,7 @@ public final class DubboCalls {
         }
         try {
             return Reply.ofResponse(hasFailed(call) ? CallOutcome.FAILED : CallOutcome.ACCEPTED,
-                    attachment(response, StepReport.HEADER));
+                    DubboReports.in(call.target(), call.argument(0), response));
         } catch (RuntimeException timeoutOrLostConnection) {
             return Reply.of(CallOutcome.UNKNOWN);
         }

@@ -1,5 +1,6 @@
 package io.holdfast.agent.handoff;
 
+import static net.bytebuddy.matcher.ElementMatchers.nameStartsWith;
 import static net.bytebuddy.matcher.ElementMatchers.named;
 import static net.bytebuddy.matcher.ElementMatchers.namedOneOf;
 
@@ -48,6 +49,11 @@ public final class GrpcServers {
     public static Hook onCallbacks(Interceptor interceptor) {
         return Hook.on(named("io.grpc.internal.ServerCallImpl$ServerStreamListenerImpl"),
                 namedOneOf("messagesAvailable", "halfClosed", "onReady"), interceptor);
+    }
+
+    /** Selects the call of a handler, and its {@code onError}, within all interceptors. */
+    public static Hook onHandlers(Interceptor interceptor) {
+        return Hook.on(nameStartsWith("io.grpc.stub.ServerCalls$"), namedOneOf("onHalfClose", "onError"), interceptor);
     }
 
     /** The observer receives each message of a response before it is sent. */

@@ -90,7 +90,7 @@ class SeataAgentSagaFenceIT {
     @CsvSource({"secondCall, to the Saga fence twice", "ignoredDecline, has declined its step",
             "noFence, writes outside the Saga fence", "noCall, without calling the Saga fence",
             "myIsam, has the engine MyISAM", "laterTask, has handed it to another thread",
-            "firstDeclined, has declined its step",
+            "firstDeclined, has declined its step", "passedValue, passes a value to its method",
             "caughtException, has caught an exception of the Saga fence"})
     void mistakeOfAStepIsRefusedAndCompensated(String mistake, String reason) throws Exception {
         if (mistake.equals("myIsam")) {

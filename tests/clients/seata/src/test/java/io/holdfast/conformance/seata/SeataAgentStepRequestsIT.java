@@ -130,6 +130,43 @@ class SeataAgentStepRequestsIT {
                   "IntervalSeconds": 0.01, "MaxAttempts": 2, "BackoffRate": 1}], "Catch":""");
     }
 
+    @ParameterizedTest
+    @CsvSource({"gatewayRouteToOwn", "gatewayRouteToOther"})
+    void retryOfAGatewayCannotTakeAnotherRoute(String usage) throws Exception {
+        assertThat(pay(retrying(usage), 10)).startsWith("UN/SU");
+
+        assertThat(account.balance()).isEqualTo(100);
+        eventually(() -> assertThat(newOutput()).contains("has taken effect elsewhere"));
+    }
+
+    @Test
+    void retryOfAGatewayCanRepeatItsRoute() throws Exception {
+        assertThat(pay(retrying("gatewayRouteKept"), 10)).startsWith("SU/null");
+
+        assertThat(account.balance()).isEqualTo(90);
+    }
+
+    @Test
+    void dubboGatewayWithoutTheAgentCannotPassAReportOn() throws Exception {
+        mistakeOfAServiceIsRefusedAndCompensated("dubbo", "gatewayWithoutAgent", "lacks the header");
+    }
+
+    @Test
+    void declineBehindADubboGatewayDoesNotHideItsFee() throws Exception {
+        assertThat(pay(withFallback("gatewayFee"), 160)).startsWith("UN/SU").contains("has failed");
+
+        assertThat(account.balance()).isEqualTo(100);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"filter, instead of the handler", "interceptor, instead of the handler",
+            "dubbo, although the method has failed"})
+    void phaseTwoFailsIfAFilterRespondsForItsService(String filter, String reason) {
+        String header = header(shop.begin(), "credit", "PHASE_TWO");
+
+        assertThatThrownBy(() -> shop.scenario("", "Gateways.intercept", header, filter)).hasMessageContaining(reason);
+    }
+
     @Test
     void retryMayReachAnotherInstanceOfItsService() throws Exception {
         assertThat(pay(retrying("replica"), 10)).startsWith("SU/null");
