@@ -1,9 +1,13 @@
 package io.holdfast.agent.declaration;
 
+import static net.bytebuddy.matcher.ElementMatchers.namedOneOf;
+
 import io.holdfast.agent.hook.Call;
 import io.holdfast.agent.hook.Callbacks;
 import io.holdfast.agent.hook.Hook;
+import io.holdfast.agent.hook.Members;
 import io.holdfast.agent.hook.Seata;
+import io.holdfast.agent.protocol.ProtocolHooks;
 import io.holdfast.agent.protocol.Veto;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -29,6 +33,12 @@ final class TransactionHooks {
                 replace(MANAGER, "getHooks",
                         call -> call.returnInstead(new ArrayList<>(registered().orElse(Collections.emptyList())))),
                 replace(MANAGER, "clear", call -> registered().ifPresent(List::clear)),
+                Hook.onSeata(TransactionScope.TEMPLATE, namedOneOf("triggerAfterCommit", "triggerAfterRollback"),
+                        call -> {
+                            TransactionScope.current().hasAnnouncedOutcome = true;
+                            return null;
+                        }),
+                Hook.onSeata(TransactionScope.TEMPLATE, "commitTransaction", call -> () -> afterCommitAttempt(call)),
                 // The hooks end with their scope. Older clients would also clear them after a participant.
                 replace(TransactionScope.TEMPLATE, "cleanUp", call -> {
                 }),
@@ -46,6 +56,20 @@ final class TransactionHooks {
             replacement.accept(call);
             return null;
         });
+    }
+
+    /** If its commit throws, as after a veto, the client runs the hooks of neither outcome. */
+    private static void afterCommitAttempt(Call commit) {
+        TransactionScope scope = TransactionScope.current();
+        if (commit.failure() == null || scope.hooks.isEmpty() || scope.hasAnnouncedOutcome) {
+            return;
+        }
+        if (ProtocolHooks.findRollbackStatus(scope.launchedXid()).isPresent()) {
+            Members.call(commit.target(), "triggerAfterRollback");
+        } else {
+            Veto.raiseIncident(scope.launchedXid(),
+                    "its commit has an unknown outcome, so a TransactionHook has run neither afterCommit nor afterRollback");
+        }
     }
 
     private static Optional<List<Object>> registered() {

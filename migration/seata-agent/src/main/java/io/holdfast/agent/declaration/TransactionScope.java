@@ -28,6 +28,7 @@ final class TransactionScope {
     /** See {@link TransactionHooks}. Only a launcher has any. */
     final List<Object> hooks = new ArrayList<>();
     boolean areHooksRunning;
+    boolean hasAnnouncedOutcome;
 
     private final @Nullable TransactionScope outer = CURRENT.get();
     private final @Nullable String outerXid = Seata.xid();

@@ -8,6 +8,7 @@ import io.holdfast.agent.hook.Members;
 import io.holdfast.agent.hook.Seata;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -86,14 +87,18 @@ public final class ProtocolHooks {
     }
 
     private static String outcomeOf(String xid) {
-        String advice = "For the outcome, run holdfast tx show " + xid;
+        return findRollbackStatus(xid)
+                .map(status -> "It will not commit, and has the status " + status
+                        + ". The leader logs the reason of a veto")
+                .orElse("For the outcome, run holdfast tx show " + xid);
+    }
+
+    /** Empty unless the server confirms that the transaction rolls back. */
+    public static Optional<String> findRollbackStatus(String xid) {
         try {
-            String status = Seata.statusOf(xid);
-            return status.contains("Rollback")
-                    ? "It will not commit, and has the status " + status + ". The leader logs the reason of a veto"
-                    : advice;
+            return Optional.of(Seata.statusOf(xid)).filter(status -> status.contains("Rollback"));
         } catch (Exception unreachable) {
-            return advice;
+            return Optional.empty();
         }
     }
 }

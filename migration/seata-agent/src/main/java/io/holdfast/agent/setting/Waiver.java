@@ -40,6 +40,7 @@ public enum Waiver {
     SUCCESS_CODES("successCodes"),
     ASYNCHRONOUS_CALLS("acceptAsynchronousCalls"),
     LEGACY_DATES("acceptLegacyDates"),
+    EARLY_LISTENERS("acceptEarlyListeners"),
     XA_LISTENERS("acceptXaListeners"),
     SHARED_XA_BRANCHES("acceptSharedXaBranches"),
     PROCEDURES("proceduresWithoutCommit"),

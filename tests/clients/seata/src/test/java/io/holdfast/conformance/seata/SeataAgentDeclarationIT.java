@@ -378,6 +378,30 @@ class SeataAgentDeclarationIT {
         assertThat(account.balance()).isEqualTo(100);
     }
 
+    @ParameterizedTest
+    @CsvSource({"asynchronous, is asynchronous", "afterRollback, would miss a global rollback",
+            "withoutLocalTransaction, would never run", "separate, begins a global transaction"})
+    void listenerThatExpectsTheOutcomeIsRefused(String usage, String reason) {
+        assertThatThrownBy(() -> shop.scenario("", "EventListeners.publish", usage, account.update(5)))
+                .hasMessageContaining(reason);
+
+        eventually(() -> assertThat(account.balance()).isEqualTo(100));
+    }
+
+    @Test
+    void listenerCanWriteWithinItsTransaction() throws Exception {
+        shop.scenario("", "EventListeners.publish", "joining", account.update(5));
+
+        assertThat(account.balance()).isEqualTo(110);
+    }
+
+    @Test
+    void hookLearnsOfTheRollbackAfterAVeto() {
+        assertThat(shop.scenario("", "EventListeners.vetoWithHook", account.update(5))).isEqualTo("1");
+
+        eventually(() -> assertThat(account.balance()).isEqualTo(100));
+    }
+
     @Test
     void failedHookAfterTheCommitIsAnIncident() throws Exception {
         int start = server.output().length();
