@@ -53,6 +53,7 @@ import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 import org.springframework.util.ClassUtils;
+import org.springframework.web.client.RestTemplate;
 
 /** A TCC action with the client's fence, and ways to configure that. */
 @LocalTCC
@@ -186,6 +187,24 @@ public interface Fenced {
             HttpClient.newHttpClient().sendAsync(
                     HttpRequest.newBuilder(URI.create(arguments[0])).POST(HttpRequest.BodyPublishers.noBody()).build(),
                     HttpResponse.BodyHandlers.discarding()).join();
+        });
+        return beans.getBean(Fenced.class).reserve(() -> true);
+    }
+
+    /** Takes a URL for a task or a route of {@link Handoffs}, whose failure the first attempt of a Confirm ignores, and the statement of each attempt. */
+    static Object confirmingAlong(ApplicationContext beans, String... arguments) throws Exception {
+        DataSource pool = Databases.pool("orders");
+        configure(pool, new TransactionTemplate(new DataSourceTransactionManager(pool)));
+        Runnable write = () -> new JdbcTemplate(pool).update(arguments[1]);
+        NEXT_CONFIRM.set(() -> {
+            NEXT_CONFIRM.set(write);
+            write.run();
+            if (arguments[0].startsWith("http")) {
+                CompletableFuture.runAsync(() -> new RestTemplate().postForObject(arguments[0], "", String.class))
+                        .exceptionally(failure -> null).join();
+            } else {
+                Handoffs.run(beans, arguments[0], "");
+            }
         });
         return beans.getBean(Fenced.class).reserve(() -> true);
     }

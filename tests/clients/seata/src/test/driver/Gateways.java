@@ -32,6 +32,10 @@ final class Gateways {
             return SagaServices.post("/", () -> ResponseEntity.status(isFirst ? 504 : 200)
                     .body(forwards ? SagaServices.forward("/card", debitCard) : debit.call()));
         }
+        if (usage.equals("gatewayTwice")) {
+            return SagaServices.post("/first", () -> SagaServices.forward("/", debit))
+                    && SagaServices.post("/second", () -> SagaServices.forward("/", debit));
+        }
         Callable<String> next = () -> SagaServices.suspend(debit);
         if (usage.equals("gatewayWithoutAgent")) {
             return ReflectionTestUtils.invokeMethod(dubbo(), "callChainWithoutAgent", next) != null;

@@ -223,7 +223,7 @@ public final class SagaServices {
         }
         return call(transport, switch (mistake) {
             case "none", "secondRequest", "otherCompensation", "earlyCompensation", "noRefund", "earlyRead",
-                    "widerRefund" ->
+                    "widerRefund", "refundTwice" ->
                 debit;
             case "ownTransaction" -> () -> Handoffs.run(application, "REQUIRES_NEW", "");
             case "refund" -> () -> FencedSagas.ACCOUNTS.refund(sagaId, step, account, amount);
@@ -338,7 +338,11 @@ public final class SagaServices {
             return true;
         }
         if (mistake.equals("failoverInRetry")) {
-            post("/card", () -> FencedSagas.ACCOUNTS.refund(sagaId, step, account, amount));
+            post("/card", () -> FencedSagas.refundCard(sagaId, account, amount));
+        }
+        if (mistake.equals("gatewayTwice") || mistake.equals("refundTwice")) {
+            Callable<Object> refund = () -> FencedSagas.ACCOUNTS.refund(sagaId, step, account, amount);
+            return post("/first", () -> forward("/", refund)) && post("/second", () -> forward("/", refund));
         }
         if (mistake.equals("earlyRead")) {
             return call(transport, () -> FencedSagas.ACCOUNTS.refund(sagaId, step, account,

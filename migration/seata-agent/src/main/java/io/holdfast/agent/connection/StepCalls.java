@@ -4,6 +4,7 @@ import io.holdfast.agent.connection.StepDeclaration.Access;
 import io.holdfast.agent.connection.StepDeclaration.Direction;
 import io.holdfast.agent.handoff.OutboundStep;
 import io.holdfast.agent.handoff.StepReport;
+import io.holdfast.agent.handoff.Submitter;
 import io.holdfast.agent.hook.Call;
 import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Members;
@@ -49,7 +50,7 @@ public final class StepCalls {
                 : attempt -> new CallingStep(xid, String.valueOf(branch.get()), declared, attempt).format());
         outcome = new StepOutcome(declared, keys, outbound);
         stopFollowingTasks = xid != null && (declared.needsFence() || declared.access == Access.READ)
-                ? outbound.restrictTasks(xid)
+                ? outbound.restrictTasks(xid, Submitter.STATE)
                 : null;
     }
 

@@ -118,6 +118,11 @@ final class StepOutcome {
         if (failedCall.isPresent()) {
             return failedCall;
         }
+        if (declared.checksEffects() && !Waiver.REPEATED_CALLS.isSet() && outbound.hasSharedKey()) {
+            return Optional.of(
+                    "two of its requests have reached one Saga fence with the same key, so the second has been skipped."
+                            + " Give each request that reaches that service, even through another, a state or action of its own");
+        }
         Optional<String> unchecked = objectionToReceiver();
         // The retry after a refusal would repeat that request without limit, so StepCalls raises an incident instead.
         return unchecked.isPresent() ? unchecked.filter(mistake -> !declared.isRetried()) : objectionToOmission();

@@ -31,7 +31,10 @@ public final class LostXid {
 
     /** Follows the tasks of a fenced method, until the returned code has run. */
     public static Runnable followFence(String xid, Submitter submitter) {
-        return ThreadOrigins.current().enterFence(new Origin(xid, submitter));
+        // The requests of these tasks belong to the phase 2.
+        return OutboundStep.current().filter(step -> submitter == Submitter.FENCED_PHASE_TWO)
+                .map(step -> step.restrictTasks(xid, submitter))
+                .orElseGet(() -> ThreadOrigins.current().enterFence(new Origin(xid, submitter)));
     }
 
     /** Like {@link #followFence}, for a service without an xid. The consumer receives the reason of a refusal, on any thread. */

@@ -2,6 +2,7 @@ package io.holdfast.agent.handoff;
 
 import io.holdfast.agent.protocol.Veto;
 import io.holdfast.agent.setting.Waiver;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -24,7 +25,7 @@ public final class OutboundStep {
     private static final ThreadLocal<@Nullable OutboundStep> CURRENT = new ThreadLocal<>();
 
     /** Restricts no task. A step may repeat a failed call, so only its result is refused. */
-    final Origin origin = new StepOrigin(LocalFence.NO_XID) {
+    final Origin origin = new StepOrigin(LocalFence.NO_XID, Submitter.STATE) {
         @Override
         boolean restrictsTasks() {
             return false;
@@ -50,8 +51,8 @@ public final class OutboundStep {
 
     /** Passes the step on to its tasks, such as that of a circuit breaker. */
     private class StepOrigin extends Origin {
-        StepOrigin(String xid) {
-            super(xid, Submitter.STATE);
+        StepOrigin(String xid, Submitter submitter) {
+            super(xid, submitter);
         }
 
         @Override
@@ -72,8 +73,8 @@ public final class OutboundStep {
     }
 
     /** Refuses the writes of its tasks, until the returned code has run. */
-    public Runnable restrictTasks(String xid) {
-        Origin tasks = new StepOrigin(xid);
+    public Runnable restrictTasks(String xid, Submitter submitter) {
+        Origin tasks = new StepOrigin(xid, submitter);
         restricted = tasks;
         return ThreadOrigins.current().enterFence(tasks);
     }
@@ -178,6 +179,13 @@ public final class OutboundStep {
     public boolean hasUncheckedReceiver() {
         return attempts.keySet().stream().map(WritingCall::reply)
                 .anyMatch(reply -> reply.outcome == CallOutcome.ACCEPTED && reply.report.equals(StepReport.NONE));
+    }
+
+    /** Whether two accepted requests have reached one row of a fence, which has then skipped the second. */
+    public boolean hasSharedKey() {
+        Set<String> seen = new HashSet<>();
+        return attempts.keySet().stream().map(WritingCall::reply).filter(reply -> reply.outcome == CallOutcome.ACCEPTED)
+                .flatMap(reply -> reply.report.knownKeys()).anyMatch(key -> !seen.add(key));
     }
 
     public boolean hasDeclinedCall() {

@@ -59,6 +59,10 @@ public final class StepReport {
                 String.join(",", keys.size() > MAX_ELEMENTS ? Collections.singleton(ANY) : keys));
     }
 
+    Stream<String> knownKeys() {
+        return keys.stream().filter(key -> !key.equals(ANY));
+    }
+
     /** Whether the keys of some reports include those of earlier ones, as far as both are known. */
     public static boolean covers(Set<String> keys, Set<String> earlier) {
         return keys.contains(ANY) || earlier.stream().allMatch(key -> key.equals(ANY) || keys.contains(key));

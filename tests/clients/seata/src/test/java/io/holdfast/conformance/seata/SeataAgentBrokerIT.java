@@ -1,7 +1,9 @@
 package io.holdfast.conformance.seata;
 
+import static io.holdfast.conformance.seata.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.File;
 import java.nio.file.Files;
@@ -9,6 +11,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
@@ -51,6 +54,26 @@ class SeataAgentBrokerIT {
             assertThat(shop.scenario(xid, "Handoffs.run", thread + "publish:" + client + ":orders", ""))
                     .contains(REFUSED);
             assertThatThrownBy(() -> shop.commit(xid)).hasMessageContaining(REFUSED);
+        }
+    }
+
+    @Test
+    void confirmWhoseMessageIsNotAcknowledgedIsRepeated() throws Exception {
+        assumeTrue(ClientVersion.SELECTED.isAtLeast("1.5"), "older clients lack the fence");
+        Database orders = Dialect.POSTGRESQL.database("orders");
+        Account account = orders.newAccount();
+        orders.execute(Database.FENCE_TABLE);
+        try (Application confirming = Deployment.on(Dialect.POSTGRESQL).start("confirming", Application.WITH_AGENT,
+                "driver.actions=Fenced", "--class-path=" + compileProducers())) {
+            String xid = confirming.begin();
+            confirming.scenario(xid, "Fenced.confirmingAlong", "publish:kafka:orders", account.update(5));
+            confirming.commit(xid);
+
+            eventually(() -> assertThat(confirming.status(xid)).isEqualTo("Committed"));
+            assertThat(confirming.output()).contains("has not acknowledged a message to orders");
+            assertThat(account.balance()).isEqualTo(105);
+        } finally {
+            orders.execute("drop table tcc_fence_log");
         }
     }
 

@@ -15,7 +15,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
 import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A fenced method does not succeed after a write has missed its rows. */
 @Tag("nightly")
@@ -254,12 +256,13 @@ class SeataAgentFenceMissesIT extends FenceFixture {
         }
     }
 
-    @Test
-    void confirmThatIgnoresAFailedCallIsRepeated() throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {"Fenced.confirmingBlindly", "Fenced.confirmingAlong"})
+    void confirmThatIgnoresAFailedCallIsRepeated(String scenario) throws Exception {
         HttpServer failing = respondingWith(500);
         try (Application strict = startStrict()) {
             String xid = strict.begin();
-            strict.scenario(xid, "Fenced.confirmingBlindly", "http://127.0.0.1:" + failing.getAddress().getPort(),
+            strict.scenario(xid, scenario, "http://127.0.0.1:" + failing.getAddress().getPort(),
                     account.update(5));
             strict.commit(xid);
 

@@ -292,6 +292,8 @@ class SeataAgentStepRequestsIT {
     @MethodSource("mistakesOfCompensations")
     @CsvSource({"http, noRefund, always send that request", "http, secondService, of its database or service",
             "http, widerRefund, rows of account instead of 1", "http, twoFences, of its database or service",
+            "http, gatewayTwice, pay: Debit: two of its requests",
+            "http, refundTwice, pay: Refund: two of its requests",
             "http, localFence, of its database or service", "http, lostForwarding, of its database or service"})
     void compensationWithoutItsStepFails(String transport, String mistake, String reason) throws Exception {
         String failing = definition(transport, mistake).replace("\"Next\": \"Done\"", "\"Next\": \"Undo\"")
