@@ -33,8 +33,8 @@ final class Gateways {
                     .body(forwards ? SagaServices.forward("/card", debitCard) : debit.call()));
         }
         if (usage.equals("gatewayTwice")) {
-            return SagaServices.post("/first", () -> SagaServices.forward("/", debit))
-                    && SagaServices.post("/second", () -> SagaServices.forward("/", debit));
+            return SagaServices.post("/first", () -> SagaServices.forwardToReplica(debit))
+                    && SagaServices.post("/second", () -> SagaServices.forwardToReplica(debit));
         }
         Callable<String> next = () -> SagaServices.suspend(debit);
         if (usage.equals("gatewayWithoutAgent")) {

@@ -342,7 +342,7 @@ public final class SagaServices {
         }
         if (mistake.equals("gatewayTwice") || mistake.equals("refundTwice")) {
             Callable<Object> refund = () -> FencedSagas.ACCOUNTS.refund(sagaId, step, account, amount);
-            return post("/first", () -> forward("/", refund)) && post("/second", () -> forward("/", refund));
+            return post("/first", () -> forwardToReplica(refund)) && post("/second", () -> forwardToReplica(refund));
         }
         if (mistake.equals("earlyRead")) {
             return call(transport, () -> FencedSagas.ACCOUNTS.refund(sagaId, step, account,
@@ -387,6 +387,11 @@ public final class SagaServices {
     /** For a handler, whose caller has the lock. */
     static boolean forward(String path, Callable<Object> work) {
         return send(cardUrl + path, work);
+    }
+
+    /** Like {@link #forward}. The agent would remember the fence of this work as one of the card service. */
+    static boolean forwardToReplica(Callable<Object> work) {
+        return send(replicaUrl + "/", work);
     }
 
     private static boolean send(String target, Callable<Object> work) {
