@@ -11,7 +11,6 @@ import io.holdfast.agent.hook.Seata;
 import io.holdfast.agent.hook.Spring;
 import io.holdfast.agent.protocol.Veto;
 import io.holdfast.agent.setting.Waiver;
-import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Method;
 import java.util.Arrays;
 import java.util.List;

@@ -1,7 +1,5 @@
 package io.holdfast.agent.connection;
 
-import static net.bytebuddy.matcher.ElementMatchers.named;
-
 import io.holdfast.agent.handoff.RecordedEffects;
 import io.holdfast.agent.hook.Call;
 import io.holdfast.agent.hook.Completion;

@@ -1,8 +1,6 @@
 package io.holdfast.agent.connection;
 
-import static net.bytebuddy.matcher.ElementMatchers.nameStartsWith;
 import static net.bytebuddy.matcher.ElementMatchers.named;
-import static net.bytebuddy.matcher.ElementMatchers.namedOneOf;
 
 import io.holdfast.agent.handoff.DubboCalls;
 import io.holdfast.agent.handoff.GrpcServers;

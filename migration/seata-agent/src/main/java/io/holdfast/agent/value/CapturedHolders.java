@@ -7,6 +7,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -23,7 +24,7 @@ public final class CapturedHolders {
     private static final int MAX_ELEMENTS = 64;
 
     private final List<Object> captured;
-    private final List<@Nullable Object> contents;
+    private final List<Object> contents;
 
     public CapturedHolders(Object lambda) {
         Class<?> type = lambda.getClass();
@@ -38,10 +39,10 @@ public final class CapturedHolders {
     /** Compares objects by identity, so that no code of the application runs. */
     @SuppressWarnings("ReferenceEquality")
     public boolean haveChanged() {
-        List<@Nullable Object> now = readContents();
+        List<Object> now = readContents();
         return now.size() != contents.size() || IntStream.range(0, now.size()).anyMatch(i -> {
             Object value = now.get(i);
-            return value != contents.get(i) && !(value != null && isPlain(value) && value.equals(contents.get(i)));
+            return value != contents.get(i) && !(isPlain(value) && value.equals(contents.get(i)));
         });
     }
 
@@ -49,14 +50,14 @@ public final class CapturedHolders {
         return value instanceof Number && isOfJdk(value) || value instanceof Boolean || value instanceof Character;
     }
 
-    private List<@Nullable Object> readContents() {
+    private List<Object> readContents() {
         return captured.stream().flatMap(CapturedHolders::contentOf).collect(Collectors.toList());
     }
 
-    private static Stream<@Nullable Object> contentOf(Object holder) {
+    private static Stream<Object> contentOf(Object holder) {
         if (holder.getClass().isArray()) {
             return IntStream.range(0, Math.min(Array.getLength(holder), MAX_ELEMENTS))
-                    .mapToObj(i -> Array.get(holder, i));
+                    .mapToObj(i -> orEmpty(Array.get(holder, i)));
         }
         // Another collection can be lazy.
         if (!isOfJdk(holder)) {
@@ -64,12 +65,16 @@ public final class CapturedHolders {
         }
         if (holder instanceof AtomicReference || holder instanceof AtomicBoolean || holder instanceof AtomicInteger
                 || holder instanceof AtomicLong) {
-            return Stream.of(Members.call(holder, "get"));
+            return Stream.of(orEmpty(Members.call(holder, "get")));
         }
         if (holder instanceof Map || holder instanceof Collection) {
             return Stream.of(holder instanceof Map ? ((Map<?, ?>) holder).size() : ((Collection<?>) holder).size());
         }
         return holder instanceof StringBuilder ? Stream.of(((StringBuilder) holder).length()) : Stream.empty();
+    }
+
+    private static Object orEmpty(@Nullable Object value) {
+        return value == null ? Optional.empty() : value;
     }
 
     private static boolean isOfJdk(Object value) {
