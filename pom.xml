@@ -49,7 +49,6 @@
     <module>tools/demo</module>
     <module>tools/bench</module>
     <module>tools/cli</module>
-    <module>examples/seata-saga</module>
     <module>tests/clients/dtmcli-java</module>
     <module>tests/clients/seata</module>
     <module>tests/system</module>

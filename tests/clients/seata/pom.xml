@@ -13,8 +13,6 @@
     <!-- Only for the build order: the server runs as a process, from the jars that cli packages. -->
     <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-cli</artifactId><version>${project.version}</version><scope>test</scope>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>
-    <!-- Likewise: the driver loads its classes. -->
-    <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-seata-saga-example</artifactId><version>${project.version}</version><scope>test</scope></dependency>
     <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-testkit</artifactId><scope>test</scope>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>
     <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-components</artifactId><scope>test</scope></dependency>

@@ -62,15 +62,6 @@ final class Application implements AutoCloseable {
                 "-Dservice.default.grouplist="
                         + servers.stream().map(Endpoint::address).collect(Collectors.joining(";")),
                 "-Ddriver.application=" + name, "-Ddriver.url=" + dialect.driverUrl()));
-        // These general checks would hide the specific ones. IsolationFixture enables them.
-        arguments.addAll(List.of("-Dholdfast.agent.unlockedTables=*", "-Dholdfast.agent.actionsWithoutFence=*",
-                "-Dholdfast.agent.acceptSharedXaBranches=true", "-Dholdfast.agent.actionsWithEmptyTry=fenced",
-                "-Dholdfast.agent.actionsWithEmptyConfirm=fenced", "-Dholdfast.agent.actionsWithEmptyCancel=fenced",
-                "-Dholdfast.agent.actionsWithOptionalUpdates=fenced"));
-        // Some tests call the Saga fence directly. SeataAgentStepRequestsIT enables this check.
-        arguments.add("-Dholdfast.agent.actionsWithoutBranch=Debit");
-        // The driver receives xids in its commands. SeataAgentXidSourcesIT enables this check.
-        arguments.add("-Dholdfast.agent.acceptHandedOverXids=true");
         arguments.addAll(List.of("-cp", classPath(version, dialect.driverLibraries())));
         Stream.of(properties).forEach(property -> arguments.add(property.startsWith("-") ? property : "-D" + property));
         arguments.add("driver.Driver");

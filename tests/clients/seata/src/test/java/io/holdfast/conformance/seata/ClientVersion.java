@@ -14,7 +14,6 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
 
@@ -26,10 +25,8 @@ record ClientVersion(String number) {
     static final ClientVersion SELECTED = new ClientVersion(System.getProperty("holdfast.seata", "2.7.0"));
 
     /** The sources that need more than the oldest client. */
-    private static final Map<String, String> FIRST_VERSIONS = Map.of("Receipt.java", "1.5", "Fenced.java", "1.5",
-            "Resilient.java", "1.5", "MovedFence.java", "1.5", "RenamedFence.java", "2.0", "Booking.java", "2.6",
-            "Debit.java", "2.6",
-            "TccHooks.java", "2.6");
+    private static final Map<String, String> FIRST_VERSIONS = Map.ofEntries(Map.entry("Receipt.java", "1.5"),
+            Map.entry("Booking.java", "2.6"));
     private static final Map<ClientVersion, String> CLASS_PATHS = new HashMap<>();
 
     boolean isAtLeast(String other) {
@@ -47,9 +44,8 @@ record ClientVersion(String number) {
             if (classPath == null) {
                 Path directory = Files.createDirectories(Workspace.BUILD.resolve("seata-" + number));
                 String libraries = Libraries.resolve("libraries.xml", directory.resolve("classpath.txt"),
-                        "-Dseata.group=" + namespace(), "-Dseata.version=" + number) + File.pathSeparator
-                        + Workspace.SAGA_EXAMPLE;
-                classPath = compile(directory, libraries, "*.java", source -> source) + File.pathSeparator + libraries;
+                        "-Dseata.group=" + namespace(), "-Dseata.version=" + number);
+                classPath = compile(directory, libraries) + File.pathSeparator + libraries;
                 CLASS_PATHS.put(this, classPath);
             }
             return classPath;
@@ -61,18 +57,16 @@ record ClientVersion(String number) {
         return isAtLeast("2.1") ? "org.apache.seata" : "io.seata";
     }
 
-    Path compile(Path directory, String libraries, String glob, UnaryOperator<String> edit) throws IOException {
+    private Path compile(Path directory, String libraries) throws IOException {
         Path classes = directory.resolve("classes");
         List<String> arguments = new ArrayList<>(
                 List.of("--release", "17", "-proc:none", "-nowarn", "-d", classes.toString(), "-cp", libraries));
-        int fileName = glob.lastIndexOf('/') + 1;
-        try (DirectoryStream<Path> sources = Files
-                .newDirectoryStream(Workspace.DRIVER.resolve(glob.substring(0, fileName)), glob.substring(fileName))) {
+        try (DirectoryStream<Path> sources = Files.newDirectoryStream(Workspace.DRIVER, "*.java")) {
             for (Path source : sources) {
                 String name = source.getFileName().toString();
                 if (isAtLeast(FIRST_VERSIONS.getOrDefault(name, "0"))) {
                     arguments.add(Files.writeString(directory.resolve(name),
-                            edit.apply(Files.readString(source)).replace("org.apache.seata", namespace())).toString());
+                            Files.readString(source).replace("org.apache.seata", namespace())).toString());
                 }
             }
         }

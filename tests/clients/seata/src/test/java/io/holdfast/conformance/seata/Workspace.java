@@ -19,8 +19,6 @@ final class Workspace {
     private static final AtomicInteger LOGS = new AtomicInteger();
 
     static final Path DRIVER = MODULE.resolve("src/test/driver");
-    static final Path SAGA_EXAMPLE = ROOT.resolve("examples/seata-saga").resolve(TARGET).resolve("classes");
-    static final Path MANUAL = ROOT.resolve("docs/reference");
     static final Path BUILD = MODULE.resolve(TARGET);
     static final Path SERVER_LIBRARIES = ROOT.resolve("tools/cli").resolve(TARGET).resolve("holdfast/lib");
     static final Path AGENT = ROOT.resolve("migration/seata-agent").resolve(TARGET)
