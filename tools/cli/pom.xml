@@ -18,7 +18,11 @@
     <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-server</artifactId></dependency>
     <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-check</artifactId></dependency>
     <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-fence</artifactId></dependency>
-    <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-agent</artifactId></dependency>
+    <!-- Only for the build order: the distribution contains the agent's jar, outside the class path. -->
+    <dependency>
+      <groupId>io.holdfast</groupId><artifactId>holdfast-agent</artifactId><scope>test</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
     <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-move</artifactId></dependency>
     <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-examples</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-bench</artifactId><scope>runtime</scope></dependency>

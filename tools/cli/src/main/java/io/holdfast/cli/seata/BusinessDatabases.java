@@ -4,7 +4,6 @@ import io.holdfast.cli.jdbc.DatabaseUrl;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -19,9 +18,6 @@ final class BusinessDatabases {
 
     @Option(names = "--non-at-database", paramLabel = "JDBC_URL", description = "A business database without an undo log table, which is checked only for XA branches, TCC branches and state machines. Repeatable.")
     private List<String> nonAtDatabases = new ArrayList<>();
-
-    @Option(names = "--accept-table", paramLabel = "TABLE", split = ",", description = "An unsafe table that no branch writes, or whose rollbacks you have tested. Repeatable, or separated by commas.")
-    private List<String> acceptedTables = new ArrayList<>();
 
     @Option(names = "--undo-table", paramLabel = "TABLE", description = "The undo log table (default: undo_log, on PostgreSQL in every schema).")
     private String undoTable = UndoLogs.DEFAULT_TABLE;
@@ -43,24 +39,20 @@ final class BusinessDatabases {
     List<Finding> checkSchemas() {
         return inspect(database -> {
             database.requireTable(undoTable);
-            return concat(BranchKeys.check(database, undoTable), tablesOf(database).check());
+            return concat(BranchKeys.check(database, undoTable), tablesOf(database).check(),
+                    tablesOf(database).checkValues());
         }, database -> {
             if (fenceTable != null) {
                 database.requireTable(fenceTable);
             }
-            return concat(BranchKeys.check(database, fenceTableOrDefault()), tablesOf(database).checkEngines());
+            return concat(BranchKeys.check(database, fenceTableOrDefault()), tablesOf(database).checkEngines(),
+                    Durability.check(database));
         });
-    }
-
-    /** Adds the values and settings, which are not checked during a switch. */
-    List<Finding> checkThoroughly() {
-        return concat(checkSchemas(), inspect(database -> tablesOf(database).checkValues(), Durability::check))
-                .stream().distinct().toList();
     }
 
     List<Finding> checkBranches() {
         return inspect(database -> UndoLogs.check(database, undoTable),
-                database -> concat(concat(FenceLogs.check(database, fenceTable), StateLogs.check(database)),
+                database -> concat(FenceLogs.check(database, fenceTable), StateLogs.check(database),
                         List.of(PreparedBranches.check(database))));
     }
 
@@ -76,7 +68,7 @@ final class BusinessDatabases {
     }
 
     private UnsafeTables tablesOf(Database database) {
-        return new UnsafeTables(database, acceptedTables, List.of(undoTable, fenceTableOrDefault()));
+        return new UnsafeTables(database, List.of(undoTable, fenceTableOrDefault()));
     }
 
     private String fenceTableOrDefault() {
@@ -92,7 +84,12 @@ final class BusinessDatabases {
                 .toList();
     }
 
-    private static List<Finding> concat(List<Finding> first, List<Finding> second) {
-        return Stream.concat(first.stream(), second.stream()).toList();
+    @SafeVarargs
+    private static List<Finding> concat(List<Finding>... parts) {
+        List<Finding> findings = new ArrayList<>();
+        for (List<Finding> part : parts) {
+            findings.addAll(part);
+        }
+        return findings;
     }
 }

@@ -42,6 +42,20 @@ record Database(DatabaseUrl url, Connection connection) {
         return name;
     }
 
+    boolean isPostgres() {
+        return url.isPostgres();
+    }
+
+    /** On MariaDB and MySQL, a schema is a database. */
+    String currentSchema() throws SQLException {
+        return column(isPostgres() ? "select current_schema()" : "select database()").getFirst();
+    }
+
+    String quote(String name) {
+        String mark = isPostgres() ? "\"" : "`";
+        return mark + name.replace(mark, mark + mark) + mark;
+    }
+
     /** One finding per table of this name. On PostgreSQL, each schema can have its own. */
     List<Finding> findXids(String name, String condition, String what) throws SQLException {
         return findXids(name, "xid", condition, what);

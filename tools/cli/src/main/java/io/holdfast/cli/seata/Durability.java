@@ -1,23 +1,30 @@
 package io.holdfast.cli.seata;
 
-import io.holdfast.agent.table.Catalog;
-import io.holdfast.agent.table.CommitSettings;
 import io.holdfast.cli.seata.Finding.Status;
 import java.sql.SQLException;
 import java.util.List;
-import java.util.stream.Stream;
 
-/** Reports the settings with which a database crash or failover loses a branch that its client has acknowledged. */
+/** Reports the settings with which a database crash loses a branch that its client has acknowledged. */
 final class Durability {
+
+    private static final String POSTGRES = "select name || '=on' from unnest(array['fsync', 'synchronous_commit']) name"
+            + " where current_setting(name) = 'off'";
+    private static final String MYSQL = "select 'innodb_flush_log_at_trx_commit=1' from dual"
+            + " where @@innodb_flush_log_at_trx_commit in (0, 2) union select 'sync_binlog=1' from dual"
+            + " where @@log_bin and @@sync_binlog <> 1 and @@innodb_flush_log_at_trx_commit = 1";
+    private static final String GALERA = "show variables where variable_name = 'wsrep_on' and value = 'ON'";
 
     private Durability() {
     }
 
     static List<Finding> check(Database database) throws SQLException {
-        Catalog catalog = new Catalog(database.url().isPostgres(), database::column);
-        return Stream
-                .concat(CommitSettings.corrections(catalog).stream(),
-                        CommitSettings.objectionToReplication(catalog).stream())
-                .map(correction -> new Finding(Status.BLOCKED, database.url() + ": " + correction)).toList();
+        // A node of Galera recovers its commits from the other nodes.
+        if (!database.isPostgres() && !database.column(GALERA).isEmpty()) {
+            return List.of();
+        }
+        return database.column(database.isPostgres() ? POSTGRES : MYSQL).stream()
+                .map(setting -> new Finding(Status.BLOCKED,
+                        database.url() + ": set " + setting + ", or a crash loses committed branches"))
+                .toList();
     }
 }

@@ -12,7 +12,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -27,7 +26,7 @@ import picocli.CommandLine.Spec;
         "Checks whether Seata's clients can switch to the other coordinator.",
         "That requires an old coordinator that has finished all transactions and has stopped. Changes nothing."}, exitCodeListHeading = "%nExit codes:%n", exitCodeList = {
                 "0:safe to switch; with --before-stop, nothing is unfinished",
-                "1:not safe: something is unfinished, a table is unsafe for AT, or an old server is running",
+                "1:not safe: something is unfinished, or an old server is running",
                 "2:invalid usage",
                 "3:unknown: a table, database or server could not be examined"})
 final class SeataCheckCommand implements Callable<Integer> {
@@ -85,11 +84,6 @@ final class SeataCheckCommand implements Callable<Integer> {
         } catch (IllegalArgumentException e) {
             throw new ParameterException(commandLine, e.getMessage());
         }
-        List<Finding> ofSchemas = target == Target.HOLDFAST ? databases.checkSchemas() : List.of();
-        if (Finding.worst(ofSchemas) != Status.OK) {
-            // No wait changes a schema.
-            deadlineNanos = System.nanoTime();
-        }
         List<Finding> findings = run(checks);
         if (mustWait(findings, deadlineNanos)) {
             commandLine.getErr().println("Waiting for up to " + waitText + ".");
@@ -98,7 +92,7 @@ final class SeataCheckCommand implements Callable<Integer> {
             Thread.sleep(POLL_INTERVAL);
             findings = run(checks);
         }
-        return report(Stream.concat(ofSchemas.stream(), findings.stream()).distinct().toList(), commandLine.getOut());
+        return report(findings.stream().distinct().toList(), commandLine.getOut());
     }
 
     /** The servers come first: what is read after they have stopped cannot be outdated by a new branch. */

@@ -5,7 +5,7 @@ import picocli.CommandLine.Command;
 
 /** {@code holdfast seata}. */
 @Command(name = "seata", description = "Supports replacing a Seata server.", mixinStandardHelpOptions = true, synopsisSubcommandLabel = "COMMAND", subcommands = {
-        SeataCheckCommand.class, SeataSchemaCommand.class, SeataClassesCommand.class, SeataMachinesCommand.class})
+        SeataCheckCommand.class, SeataSchemaCommand.class})
 public final class SeataCommands extends CommandGroup {
 
     /** For picocli. */

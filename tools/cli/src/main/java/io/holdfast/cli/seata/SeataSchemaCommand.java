@@ -34,7 +34,7 @@ final class SeataSchemaCommand implements Callable<Integer> {
         } catch (IllegalArgumentException e) {
             throw new ParameterException(commandLine, e.getMessage());
         }
-        List<Finding> findings = databases.checkThoroughly();
+        List<Finding> findings = databases.checkSchemas();
         findings.forEach(finding -> commandLine.getOut().println(finding.line()));
         Status worst = Finding.worst(findings);
         commandLine.getOut().println(switch (worst) {

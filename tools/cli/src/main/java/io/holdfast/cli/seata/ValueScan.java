@@ -1,13 +1,12 @@
 package io.holdfast.cli.seata;
 
-import io.holdfast.agent.table.Catalog;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 
 /** Scans tables for values that their drivers change or cannot write back. */
-record ValueScan(Database database, Catalog catalog) {
+record ValueScan(Database database) {
 
     static final String DEFECT = "values that AT clients cannot restore (zero dates or generated keys, TINYINT(1) other than 0 and 1,"
             + " unsigned numbers beyond the signed range, or a numeric that is not finite)";
@@ -28,7 +27,7 @@ record ValueScan(Database database, Catalog catalog) {
     List<String> findTables(Predicate<String> isIncluded) throws SQLException {
         List<String> tables = new ArrayList<>();
         for (String table : database.column("select table_name from information_schema.tables"
-                + " where table_schema = ? and table_type = 'BASE TABLE'", catalog.currentSchema())) {
+                + " where table_schema = ? and table_type = 'BASE TABLE'", database.currentSchema())) {
             if (isIncluded.test(table) && hasUnsafeValue(table)) {
                 tables.add(table);
             }
@@ -37,18 +36,18 @@ record ValueScan(Database database, Catalog catalog) {
     }
 
     private boolean hasUnsafeValue(String table) throws SQLException {
-        boolean isPostgres = database.url().isPostgres();
+        boolean isPostgres = database.isPostgres();
         List<String> conditions = new ArrayList<>();
         for (UnsafeValue value : isPostgres ? POSTGRES_VALUES : MYSQL_VALUES) {
             for (String column : database.column("select column_name from information_schema.columns"
                     + " where table_schema = ? and table_name = ? and "
                     + (isPostgres ? "data_type ~ ?" : "concat(column_type, ' ', extra) regexp ?"),
-                    catalog.currentSchema(), table, value.typePattern())) {
-                conditions.add(catalog.quote(column) + " " + value.condition());
+                    database.currentSchema(), table, value.typePattern())) {
+                conditions.add(database.quote(column) + " " + value.condition());
             }
         }
         return !conditions.isEmpty() && !database
-                .column("select 1 from " + catalog.quote(table) + " where " + String.join(" or ", conditions)
+                .column("select 1 from " + database.quote(table) + " where " + String.join(" or ", conditions)
                         + " limit 1")
                 .isEmpty();
     }
