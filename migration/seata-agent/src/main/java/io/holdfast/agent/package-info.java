@@ -1,4 +1,4 @@
-/** A Java agent that makes Seata's client fail where it would report a wrong result as success. It has no public API. */
+/** A Java agent that repairs defects of Seata's client. */
 @NullMarked
 package io.holdfast.agent;
 

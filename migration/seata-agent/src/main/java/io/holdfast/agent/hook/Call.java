@@ -1,5 +1,6 @@
 package io.holdfast.agent.hook;
 
+import io.holdfast.agent.client.Client;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -9,18 +10,16 @@ public final class Call {
     private final @Nullable Object target;
     private final Class<?> type;
     private final String name;
-    private final String descriptor;
     private final @Nullable Object[] arguments;
     private @Nullable Completion completion;
     private @Nullable Object result;
     private @Nullable Throwable failure;
     private boolean isSkipped;
 
-    public Call(@Nullable Object target, Class<?> type, String name, String descriptor, @Nullable Object[] arguments) {
+    public Call(@Nullable Object target, Class<?> type, String name, @Nullable Object[] arguments) {
         this.target = target;
         this.type = type;
         this.name = name;
-        this.descriptor = descriptor;
         this.arguments = arguments;
     }
 
@@ -37,8 +36,8 @@ public final class Call {
         return name;
     }
 
-    public String descriptor() {
-        return descriptor;
+    public Client client() {
+        return Client.of(type);
     }
 
     /** An interceptor may replace the elements. */

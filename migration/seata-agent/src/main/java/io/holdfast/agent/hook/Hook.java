@@ -1,63 +1,44 @@
 package io.holdfast.agent.hook;
 
-import net.bytebuddy.agent.builder.AgentBuilder;
 import net.bytebuddy.description.method.MethodDescription;
-import net.bytebuddy.description.type.TypeDescription;
 import net.bytebuddy.matcher.ElementMatcher;
 import net.bytebuddy.matcher.ElementMatchers;
 
-/** Selects methods for an interceptor. Immutable. */
+/** Selects methods that one class of the client declares, and names their interceptor. Immutable. */
 public final class Hook {
 
-    /** A class can be present without the library that it extends, and Spring Boot then tries to load it. */
-    private static final ElementMatcher<TypeDescription> LOADABLE = ElementMatchers.failSafe(Hook::resolveSupertypes);
-
-    final AgentBuilder.RawMatcher types;
+    final String className;
     final ElementMatcher<MethodDescription> methods;
     final Interceptor interceptor;
     final boolean isRequired;
 
-    Hook(AgentBuilder.RawMatcher types, ElementMatcher<? super MethodDescription> methods,
-            Interceptor interceptor, boolean isRequired) {
-        this.types = types;
-        this.methods = method -> method.isMethod() && !method.isAbstract() && !method.isBridge()
-                && methods.matches(method);
+    private Hook(String className, ElementMatcher<MethodDescription> methods, Interceptor interceptor,
+            boolean isRequired) {
+        this.className = className;
+        this.methods = methods;
         this.interceptor = interceptor;
         this.isRequired = isRequired;
     }
 
-    /** Selects all overloads of a method; see {@link #onSeata(String, ElementMatcher, Interceptor)}. */
-    public static Hook onSeata(String className, String methodName, Interceptor interceptor) {
-        return onSeata(className, ElementMatchers.named(methodName), interceptor);
+    /** Selects all overloads of a method; see {@link #on(String, ElementMatcher, Interceptor)}. */
+    public static Hook on(String className, String methodName, Interceptor interceptor) {
+        return on(className, ElementMatchers.named(methodName), interceptor);
     }
 
     /**
-     * Selects methods of the client. If it loads the class and that declares no such method, the installation has failed.
+     * If the client loads the class and that declares no such method, the agent reports that the repair does not fit.
      *
      * @param className without {@code io.seata.} or {@code org.apache.seata.}
      */
-    public static Hook onSeata(String className, ElementMatcher<? super MethodDescription> methods,
+    public static Hook on(String className, ElementMatcher<? super MethodDescription> methods,
             Interceptor interceptor) {
-        return new Hook((type, loader, module, redefined, domain) -> Seata.isClass(className, type.getName(), loader),
-                methods, interceptor, true);
-    }
-
-    /** Selects methods of drivers, frameworks or the application. */
-    public static Hook on(ElementMatcher<? super TypeDescription> types,
-            ElementMatcher<? super MethodDescription> methods, Interceptor interceptor) {
-        return new Hook((type, loader, module, redefined, domain) -> types.matches(type) && LOADABLE.matches(type),
-                methods, interceptor, false);
+        return new Hook(className, ElementMatchers.<MethodDescription>isMethod()
+                .and(ElementMatchers.not(ElementMatchers.isAbstract().or(ElementMatchers.isBridge()))).and(methods),
+                interceptor, true);
     }
 
     /** For a method that only some client versions declare. */
     public Hook optional() {
-        return new Hook(types, methods, interceptor, false);
-    }
-
-    /** Throws if the class file of one is missing. */
-    private static boolean resolveSupertypes(TypeDescription type) {
-        TypeDescription.Generic parent = type.getSuperClass();
-        return (parent == null || resolveSupertypes(parent.asErasure()))
-                && type.getInterfaces().asErasures().stream().allMatch(Hook::resolveSupertypes);
+        return new Hook(className, methods, interceptor, false);
     }
 }

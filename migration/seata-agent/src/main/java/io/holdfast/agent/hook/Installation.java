@@ -1,106 +1,107 @@
 package io.holdfast.agent.hook;
 
+import io.holdfast.agent.client.Client;
+import java.lang.instrument.ClassFileTransformer;
 import java.lang.instrument.Instrumentation;
-import java.lang.instrument.UnmodifiableClassException;
-import java.util.Collections;
-import java.util.HashSet;
+import java.security.ProtectionDomain;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
-import net.bytebuddy.agent.builder.AgentBuilder;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import net.bytebuddy.ByteBuddy;
 import net.bytebuddy.asm.Advice;
-import net.bytebuddy.dynamic.Nexus;
-import net.bytebuddy.matcher.ElementMatchers;
-import net.bytebuddy.utility.JavaModule;
+import net.bytebuddy.description.type.TypeDescription;
+import net.bytebuddy.dynamic.ClassFileLocator;
+import net.bytebuddy.dynamic.DynamicType;
+import net.bytebuddy.dynamic.scaffold.MethodGraph;
+import net.bytebuddy.dynamic.scaffold.TypeValidation;
+import net.bytebuddy.pool.TypePool;
 import org.jspecify.annotations.Nullable;
 
-/** Applies the hooks to classes as they load, and records whether any could not be applied. Thread-safe. */
-public final class Installation {
+/**
+ * Applies the repairs to the client's classes as they load. Thread-safe. It writes to standard error, because a logging framework must not
+ * be initialized before the application has configured it, or while a class loads.
+ */
+public final class Installation implements ClassFileTransformer {
 
-    private static final Set<Hook> REAPPLIED = new HashSet<>();
+    private static final List<Interceptor> INTERCEPTORS = new CopyOnWriteArrayList<>();
+    private static final Set<String> FAILURES = ConcurrentHashMap.newKeySet();
 
-    private static volatile @Nullable Instrumentation installed;
-    private static volatile List<Hook> hooks = Collections.emptyList();
-    private static volatile @Nullable String failure;
+    private final List<Repair> repairs;
 
-    private Installation() {
+    private Installation(List<Repair> repairs) {
+        this.repairs = repairs;
     }
 
-    /** Does nothing if the agent is given twice. Of two hooks on one method, the later one runs inside the earlier one. */
-    public static void install(Instrumentation instrumentation, List<Hook> all, List<JdkHook> jdkHooks) {
-        if (!hooks.isEmpty()) {
-            return;
-        }
-        hooks = all;
-        installed = instrumentation;
-        // This unused feature calls Unsafe, about which Java 24 warns. Shading confines the property to our copy of Byte Buddy.
-        System.setProperty(Nexus.PROPERTY, "true");
-        ApplicationCode.install(instrumentation);
-        new JdkInstallation().install(instrumentation, jdkHooks);
-        AgentBuilder builder = newBuilder();
-        for (int index = 0; index < all.size(); index++) {
-            builder = builder.type(all.get(index).types).transform(transformer(index));
-        }
-        builder.installOn(instrumentation);
+    public static void install(Instrumentation instrumentation, List<Repair> repairs) {
+        repairs.forEach(repair -> repair.hooks.forEach(hook -> INTERCEPTORS.add(hook.interceptor)));
+        instrumentation.addTransformer(new Installation(repairs));
+        System.err.println("Holdfast agent: active for Seata's clients 1.4.2 to 2.7");
     }
 
-    /** Applies a hook to a loaded class, which it selects only now. */
-    static synchronized void reapply(Hook hook, Class<?> type) {
-        Instrumentation jvm = Objects.requireNonNull(installed);
-        if (REAPPLIED.add(hook)) {
-            jvm.addTransformer(newBuilder().type(hook.types).transform(transformer(hooks.indexOf(hook))).makeRaw(),
-                    true);
-        }
-        try {
-            jvm.retransformClasses(type);
-        } catch (UnmodifiableClassException | LinkageError e) {
-            fail("cannot instrument " + type.getName() + ": " + e);
-        }
+    /** Whether every repair has fitted the classes that the client has loaded so far. */
+    public static boolean isComplete() {
+        return FAILURES.isEmpty();
     }
 
-    private static AgentBuilder newBuilder() {
-        return new AgentBuilder.Default().disableClassFormatChanges()
-                .with(AgentBuilder.TypeStrategy.Default.DECORATE)
-                .ignore(ElementMatchers.nameStartsWith("io.holdfast.agent."))
-                .or(ElementMatchers.any(),
-                        ElementMatchers.isBootstrapClassLoader().or(ElementMatchers.isExtensionClassLoader()))
-                .with(new AgentBuilder.Listener.Adapter() {
-                    @Override
-                    public void onError(String name, @Nullable ClassLoader loader, @Nullable JavaModule module,
-                            boolean isLoaded, Throwable cause) {
-                        fail("cannot instrument " + name + ": " + cause);
-                    }
-                });
-    }
-
-    private static AgentBuilder.Transformer transformer(int index) {
-        Hook hook = hooks.get(index);
-        return (builder, type, loader, module, domain) -> {
-            if (hook.isRequired && type.getDeclaredMethods().filter(hook.methods).isEmpty()) {
-                fail("this version of " + type.getName() + " is not supported");
-            }
-            // Most hooks apply to at most one class, so creating it earlier would only delay the start.
-            Advice advice = Advice.withCustomMapping().bind(CallAdvice.Index.class, index).to(CallAdvice.class);
-            return builder.visit(advice.on(hook.methods));
-        };
-    }
-
-    /** The JVM ignores the exceptions of a transformer, so work that relies on the hooks must call this. */
-    public static void requireComplete() {
-        if (failure != null) {
-            throw new IllegalStateException(failure);
-        }
-    }
-
-    static void fail(String reason) {
-        if (failure == null) {
-            failure = "Holdfast agent: " + reason + ". This process cannot take part in global transactions";
-            // Logging frameworks must not be initialized while a class loads.
-            System.err.println(failure);
+    public static void reportFailure(String reason) {
+        if (FAILURES.add(reason)) {
+            System.err.println("Holdfast agent: ERROR: " + reason
+                    + ". Use an unmodified Seata client from 1.4.2 to 2.7, or a later agent");
         }
     }
 
     static Interceptor interceptor(int index) {
-        return hooks.get(index).interceptor;
+        return INTERCEPTORS.get(index);
+    }
+
+    @Override
+    public byte @Nullable [] transform(@Nullable ClassLoader loader, @Nullable String internalName,
+            @Nullable Class<?> redefined, @Nullable ProtectionDomain domain, byte[] classFile) {
+        if (loader == null || internalName == null || !internalName.contains("/seata/")) {
+            return null;
+        }
+        String name = internalName.replace('/', '.');
+        try {
+            return applyHooks(name, loader, classFile);
+        } catch (RuntimeException | LinkageError e) {
+            // The JVM ignores the exceptions of a transformer.
+            reportFailure("cannot instrument " + name + ": " + e);
+            return null;
+        }
+    }
+
+    private byte @Nullable [] applyHooks(String name, ClassLoader loader, byte[] classFile) {
+        List<Hook> hooks = new ArrayList<>();
+        for (Repair repair : repairs) {
+            for (Hook hook : repair.hooks) {
+                if (Client.isClass(hook.className, name, loader)) {
+                    hooks.add(hook);
+                }
+            }
+        }
+        if (hooks.isEmpty()) {
+            return null;
+        }
+        ClassFileLocator locator = new ClassFileLocator.Compound(ClassFileLocator.Simple.of(name, classFile),
+                ClassFileLocator.ForClassLoader.of(loader));
+        TypeDescription type = TypePool.Default.WithLazyResolution.of(locator).describe(name).resolve();
+        DynamicType.Builder<?> builder = new ByteBuddy().with(TypeValidation.DISABLED)
+                .with(MethodGraph.Compiler.ForDeclaredMethods.INSTANCE).decorate(type, locator);
+        for (Hook hook : hooks) {
+            if (hook.isRequired && type.getDeclaredMethods().filter(hook.methods).isEmpty()) {
+                reportMisfit(hook, name);
+            }
+            builder = builder.visit(Advice.withCustomMapping()
+                    .bind(CallAdvice.Index.class, INTERCEPTORS.indexOf(hook.interceptor)).to(CallAdvice.class)
+                    .on(hook.methods));
+        }
+        return builder.make().getBytes();
+    }
+
+    private void reportMisfit(Hook hook, String className) {
+        repairs.stream().filter(repair -> repair.hooks.contains(hook)).forEach(repair -> reportFailure(
+                "the repair '" + repair.name + "' does not fit this version of " + className));
     }
 }

@@ -1,4 +1,4 @@
-/** Intercepts methods, and reaches Seata's classes without linking to one version of them. */
+/** Intercepts methods of Seata's client. */
 @NullMarked
 package io.holdfast.agent.hook;
 
