@@ -37,15 +37,7 @@ public interface Cluster {
         /** Make a phase 2 call on one of your connections. */
         CALL,
         /** Take a phase 2 response that has arrived here. */
-        RESPONSE,
-        /** Tell since when your port, and the connections of an application, have been open. */
-        OPENED,
-        /** An invocation that has failed with an unknown outcome, for the leader to review. */
-        ABANDONED,
-        /** Record the hazard of a client as the leader. */
-        HAZARD,
-        /** Review a rollback response that no call has awaited, as the leader. */
-        LATE_ROLLBACK
+        RESPONSE
     }
 
     /** The other node has certainly not acted on a message. */

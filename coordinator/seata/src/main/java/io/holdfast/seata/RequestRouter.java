@@ -1,17 +1,12 @@
 package io.holdfast.seata;
 
-import io.holdfast.seata.session.Hazard;
 import io.holdfast.seata.session.Invocation;
-import io.holdfast.seata.translation.AbandonedRequests;
 import io.holdfast.seata.translation.Failures;
 import io.holdfast.seata.translation.Translator;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,8 +21,6 @@ final class RequestRouter {
 
     private final Cluster cluster;
     private final Translator translator;
-    private final Outbox outbox = new Outbox(CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS));
-    private final Set<Hazard> pendingHazards = ConcurrentHashMap.newKeySet();
     private volatile long warnedNanos = System.nanoTime() - WARN_EVERY_NANOS;
 
     RequestRouter(Cluster cluster, Translator translator) {
@@ -43,8 +36,7 @@ final class RequestRouter {
     }
 
     private void attempt(Invocation invocation, long startNanos, CompletableFuture<byte[]> response) {
-        var unused = CompletableFuture.completedFuture(invocation)
-                .thenCompose(each -> atLeader(Cluster.Relay.REQUEST, each::encode, () -> translator.execute(each)))
+        var unused = CompletableFuture.completedFuture(invocation).thenCompose(this::atLeader)
                 .whenComplete((body, failure) -> {
                     if (failure == null) {
                         response.complete(body);
@@ -56,15 +48,14 @@ final class RequestRouter {
                 });
     }
 
-    private CompletableFuture<byte[]> atLeader(Cluster.Relay relay, Supplier<byte[]> body,
-            Supplier<CompletableFuture<byte[]>> locally) {
+    private CompletableFuture<byte[]> atLeader(Invocation invocation) {
         String leader = cluster.leader();
         if (leader == null) {
             return CompletableFuture.failedFuture(new Cluster.NotSentException("the cluster has no leader"));
         }
         return leader.equals(cluster.self())
-                ? locally.get()
-                : cluster.send(leader, relay, body.get());
+                ? translator.execute(invocation)
+                : cluster.send(leader, Cluster.Relay.REQUEST, invocation.encode());
     }
 
     private byte[] giveUp(Invocation invocation, Throwable cause) {
@@ -74,36 +65,6 @@ final class RequestRouter {
             warnedNanos = now;
             LOG.atWarn().addKeyValue("why", why).log("cannot execute the requests of Seata clients");
         }
-        AbandonedRequests.endangeredXid(invocation.request()).ifPresent(xid -> {
-            // Only this line remains if the node stops before the outage ends.
-            LOG.atError().addKeyValue("gid", xid).addKeyValue("request", invocation.request().type())
-                    .log("a Seata request has an unknown outcome: check the business data");
-            outbox.offer(2 * invocation.message().encoded().length,
-                    () -> atLeader(Cluster.Relay.ABANDONED, invocation::encode, () -> translator.abandon(invocation)));
-        });
         return Failures.of(invocation, why);
-    }
-
-    void reportLateRollback(CompletedRollback rollback) {
-        if (!outbox.offer(2 * rollback.xid().length(), () -> atLeader(Cluster.Relay.LATE_ROLLBACK, rollback::encode,
-                () -> translator.reviewRollback(rollback.xid(), rollback.branchId())))) {
-            LOG.atError().addKeyValue("gid", rollback.xid())
-                    .log("cannot review a late rollback: if its transaction was settled, check the business data");
-        }
-    }
-
-    /** Connections repeat their hazards, which must not fill the outbox during an outage. */
-    void report(Hazard hazard) {
-        if (pendingHazards.add(hazard) && !outbox.offer(2 * hazard.resourceId().length(), () -> deliver(hazard))) {
-            pendingHazards.remove(hazard);
-            LOG.atError().addKeyValue("hazard", hazard).log("cannot record the unsafe setup of a Seata client");
-        }
-    }
-
-    private CompletableFuture<byte[]> deliver(Hazard hazard) {
-        return atLeader(Cluster.Relay.HAZARD, hazard::encode, () -> translator.review(hazard)).thenApply(body -> {
-            pendingHazards.remove(hazard);
-            return body;
-        });
     }
 }

@@ -1,8 +1,6 @@
 package io.holdfast.seata;
 
 import io.holdfast.core.ResourceType;
-import io.holdfast.seata.codec.BranchStatus;
-import io.holdfast.seata.codec.BranchType;
 import io.holdfast.seata.codec.Message;
 import io.holdfast.seata.codec.MessageReader;
 import io.holdfast.seata.codec.MessageType;
@@ -10,7 +8,6 @@ import io.holdfast.seata.session.BranchCall;
 import io.holdfast.seata.session.Client;
 import io.holdfast.seata.session.Connections;
 import io.holdfast.seata.session.Delivery;
-import io.holdfast.seata.session.Hazard;
 import io.holdfast.seata.session.IdGenerator;
 import io.holdfast.seata.session.Invocation;
 import io.holdfast.seata.session.RequestHandler;
@@ -23,12 +20,10 @@ import io.micrometer.core.instrument.Timer;
 import java.time.InstantSource;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 
 /** Connects the clients of one node with the coordinator. Thread-safe. */
 public final class SeataService implements RequestHandler {
@@ -36,40 +31,31 @@ public final class SeataService implements RequestHandler {
     private static final byte[] ACKNOWLEDGED = {};
 
     private final String advertised;
-    private final Supplier<String> coordinatorId;
     private final Cluster cluster;
     private final Translator translator;
     private final Consumer<String> reachable;
-    private final Connections connections;
+    private final Connections connections = new Connections();
     private final IdGenerator ids;
     private final RequestRouter requests;
     private final CallRouter calls;
-    private final Availability availability;
     private final Map<MessageType, Timer> latencies = new ConcurrentHashMap<>();
     private final MeterRegistry registry;
     private volatile boolean refusesBegins;
 
     /**
      * @param advertised the address by which clients know this node. They send the requests of a transaction to the address in its xid
-     * @param coordinatorId equal on all nodes of a cluster, once that has a leader
      * @param reachable  receives each address for which a client has just connected
      */
-    public SeataService(String advertised, Supplier<String> coordinatorId, Cluster cluster, Availability availability,
-            Translator translator,
-            Consumer<String> reachable,
+    public SeataService(String advertised, Cluster cluster, Translator translator, Consumer<String> reachable,
             InstantSource clock, MeterRegistry registry) {
         this.advertised = advertised;
-        this.coordinatorId = coordinatorId;
         this.cluster = cluster;
         this.translator = translator;
         this.reachable = reachable;
         this.registry = registry;
-        this.connections = new Connections(translator.options()::admits,
-                client -> availability.disconnected(client.application()));
         this.ids = new IdGenerator(clock);
         this.requests = new RequestRouter(cluster, translator);
         this.calls = new CallRouter(cluster, connections);
-        this.availability = availability;
         Gauge.builder("holdfast.seata.connections", connections, Connections::count)
                 .description("Open connections of Seata clients").register(registry);
     }
@@ -85,24 +71,7 @@ public final class SeataService implements RequestHandler {
 
     /** Makes a phase 2 call through any node. */
     public CompletableFuture<Delivery> deliver(BranchCall call) {
-        CompletableFuture<Delivery> delivered = calls.deliver(call);
-        return call.isCommit() || call.type() != BranchType.AT
-                ? delivered
-                : delivered.thenCompose(delivery -> delivery.status() == BranchStatus.ROLLBACKED
-                        ? reviewOrPostpone(new CompletedRollback(call.xid(), call.branchId()))
-                                .thenApply(done -> delivery)
-                        : CompletableFuture.completedFuture(delivery));
-    }
-
-    private CompletableFuture<byte[]> reviewOrPostpone(CompletedRollback rollback) {
-        return review(rollback).exceptionally(failure -> {
-            requests.reportLateRollback(rollback);
-            return ACKNOWLEDGED;
-        });
-    }
-
-    private CompletableFuture<byte[]> review(CompletedRollback rollback) {
-        return translator.reviewRollback(rollback.xid(), rollback.branchId());
+        return calls.deliver(call);
     }
 
     @Override
@@ -125,11 +94,6 @@ public final class SeataService implements RequestHandler {
                 .tag("type", type.name().toLowerCase(Locale.ROOT)).register(registry);
     }
 
-    @Override
-    public Optional<String> coordinatorId() {
-        return cluster.leader() == null ? Optional.empty() : Optional.of(coordinatorId.get());
-    }
-
     /** A registration does not name the type of a resource. */
     @Override
     public void resourceAdded(Client client, String resourceId) {
@@ -139,20 +103,12 @@ public final class SeataService implements RequestHandler {
     }
 
     @Override
-    public void hazardDetected(Hazard hazard) {
-        requests.report(hazard);
-    }
-
-    @Override
-    public void unmatched(Client client, Message.BranchResponse response, byte[] encoded) {
+    public void unmatched(Client client, byte[] encoded) {
         // The Go client responds on any of its connections.
         if (!client.isJava()) {
             cluster.others().forEach(node -> {
                 var unused = cluster.send(node, Cluster.Relay.RESPONSE, encoded);
             });
-        }
-        if (response.status() == BranchStatus.ROLLBACKED) {
-            requests.reportLateRollback(new CompletedRollback(response.xid(), response.branchId()));
         }
     }
 
@@ -160,11 +116,7 @@ public final class SeataService implements RequestHandler {
     public CompletableFuture<byte[]> receive(Cluster.Relay relay, byte[] body) {
         return switch (relay) {
             case REQUEST -> translator.execute(Invocation.decode(body));
-            case ABANDONED -> translator.abandon(Invocation.decode(body));
-            case HAZARD -> translator.review(Hazard.decode(body));
-            case LATE_ROLLBACK -> review(CompletedRollback.decode(body));
             case CALL -> connections.deliver(BranchCall.decode(body)).thenApply(Delivery::encode);
-            case OPENED -> CompletableFuture.completedFuture(availability.opened(body));
             case RESPONSE -> {
                 if (MessageReader.read(body) instanceof Message.BranchResponse response) {
                     connections.calls().complete(response, null);

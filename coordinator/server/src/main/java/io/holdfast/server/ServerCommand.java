@@ -93,9 +93,6 @@ public final class ServerCommand implements Callable<Integer> {
     @Option(names = "--seata", paramLabel = "PORT", description = "Port for Seata's clients, which expect 8091 (default: none).")
     private @Nullable String seataPort;
 
-    @Option(names = "--seata-accept", paramLabel = "RISK", split = ",", description = "Modes to enable and guards to disable, such as at-mode,tcc-mode. Replaces seata.acceptedRisks.")
-    private @Nullable List<String> seataRisks;
-
     @Option(names = "--seata-advertise", paramLabel = "IP:PORT", description = "Address at which Seata's clients reach this server (default: the bind address).")
     private @Nullable String seataAdvertise;
 
@@ -200,9 +197,6 @@ public final class ServerCommand implements Callable<Integer> {
         put(options, Setting.SEATA_PORT, seataPort);
         put(options, Setting.SEATA_ADVERTISE, seataAdvertise);
         put(options, Setting.SEATA_REGISTRY, seataRegistry());
-        if (seataRisks != null) {
-            options.put(Setting.SEATA_ACCEPTED_RISKS, seataRisks);
-        }
         if (seataPredecessors != null) {
             options.put(Setting.SEATA_PREDECESSORS, seataPredecessors);
         }

@@ -7,7 +7,6 @@ public enum ExceptionCode {
     REGISTER_FAILED(6),
     REPORT_FAILED(7),
     LOCK_QUERY_FAILED(8),
-    UNKNOWN_BRANCH(9),
     UNKNOWN_TRANSACTION(10),
     NOT_ACTIVE(11),
     TOO_LARGE(15),

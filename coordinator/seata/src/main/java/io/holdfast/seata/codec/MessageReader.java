@@ -1,11 +1,8 @@
 package io.holdfast.seata.codec;
 
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /** Decodes the body of a frame. Thread-safe: no state. */
 public final class MessageReader {
@@ -13,12 +10,6 @@ public final class MessageReader {
     private static final BranchStatus[] BRANCH_STATUSES = BranchStatus.values();
     private static final BranchType[] BRANCH_TYPES = BranchType.values();
     private static final GlobalStatus[] GLOBAL_STATUSES = GlobalStatus.values();
-    private static final long AT_TABLES_BRANCH_ID = Long.MIN_VALUE + 1;
-    /** A URL can list many hosts. */
-    private static final int MAX_NAME_CHARS = 1_000;
-    private static final String NAME = "\n([^\n]{0," + MAX_NAME_CHARS + "})";
-    private static final Pattern AT_TABLES = Pattern
-            .compile(Messages.AT_TABLES + "(AT_WRITE|AT_LOCK|UNLOCKED|MISSED)" + NAME.repeat(3));
 
     private MessageReader() {
     }
@@ -74,8 +65,7 @@ public final class MessageReader {
     private static Request request(MessageType type, FieldReader in) {
         return switch (type) {
             case BEGIN -> new Request.Begin(in.int32(), in.text16());
-            case COMMIT, ROLLBACK -> new Request.OfXid(type, xid(in));
-            case STATUS -> status(in);
+            case COMMIT, ROLLBACK, STATUS -> new Request.OfXid(type, xid(in));
             case REPORT -> new Request.Report(xid(in), in.constant(GLOBAL_STATUSES));
             case BRANCH_REGISTER, LOCK_QUERY -> new Request.OfResource(type, in.text16(), in.constant(BRANCH_TYPES),
                     in.text16(), in.text32(), in.bytes32());
@@ -92,24 +82,6 @@ public final class MessageReader {
         return xid;
     }
 
-    private static Request status(FieldReader in) {
-        String xid = in.text16();
-        String extraData = in.text16();
-        return extraData.startsWith(Messages.AT_TABLES)
-                ? atTables(MessageType.STATUS, extraData)
-                : new Request.OfXid(MessageType.STATUS, xid);
-    }
-
-    private static Request atTables(MessageType type, String text) {
-        Matcher fields = AT_TABLES.matcher(text);
-        if (!fields.matches()) {
-            throw new ProtocolException("the agent's request for AT tables is malformed, or has a name of over "
-                    + MAX_NAME_CHARS + " characters");
-        }
-        return new Request.AtTables(type, Request.AtTables.Use.valueOf(fields.group(1)), fields.group(2),
-                fields.group(3), fields.group(4));
-    }
-
     private static Request branchReport(FieldReader in) {
         String xid = in.text16();
         long branchId = in.int64();
@@ -117,9 +89,7 @@ public final class MessageReader {
         in.text16();
         byte[] data = in.bytes32();
         in.int8();
-        return branchId == AT_TABLES_BRANCH_ID
-                ? atTables(MessageType.BRANCH_REPORT, new String(data, StandardCharsets.UTF_8))
-                : new Request.BranchReport(xid, branchId, status, data);
+        return new Request.BranchReport(xid, branchId, status, data);
     }
 
     /** The Go client writes the length of an error in one byte instead of two. */

@@ -1,16 +1,10 @@
 package io.holdfast.seata.codec;
 
-import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.Optional;
-import java.util.UUID;
 import java.util.regex.Pattern;
 
 /** Encodes the bodies that the server sends. Thread-safe: no state. */
 public final class Messages {
-
-    /** The first line of the agent's request for AT tables, and of its response. */
-    static final String AT_TABLES = "holdfast-at-tables\n";
 
     /** The Go client cannot read longer errors. */
     private static final int MAX_ERROR_CHARS = 127;
@@ -19,12 +13,9 @@ public final class Messages {
     private Messages() {
     }
 
-    /** Clients ignore what follows the numbers of the version. The agent recognizes Holdfast by it, and compares its servers. */
-    public static byte[] registered(MessageType type, Optional<String> coordinatorId) {
-        String fingerprint = coordinatorId.map(id -> "-" + Long.toHexString(
-                UUID.nameUUIDFromBytes(id.getBytes(StandardCharsets.UTF_8)).getLeastSignificantBits())).orElse("");
-        return new FieldWriter().int16(type.responseCode).flag(true).text16("2.6.0" + fingerprint + "-holdfast")
-                .toBytes();
+    /** The version is that of the protocol's latest Seata server, because clients compare it with theirs. */
+    public static byte[] registered(MessageType type) {
+        return new FieldWriter().int16(type.responseCode).flag(true).text16("2.6.0").toBytes();
     }
 
     public static byte[] begun(String xid) {
@@ -45,13 +36,6 @@ public final class Messages {
 
     public static byte[] lockable(boolean isLockable) {
         return success(MessageType.LOCK_QUERY).int16(isLockable ? 1 : 0).toBytes();
-    }
-
-    /** Only a failure has a text, so this has the form of one. */
-    public static byte[] atTables(MessageType type, long waitMillis, String tableLines) {
-        FieldWriter out = new FieldWriter().int16(type.responseCode).flag(false)
-                .text16(AT_TABLES + waitMillis + "\n" + tableLines).int8(0);
-        return (type == MessageType.STATUS ? out.constant(GlobalStatus.UNKNOWN) : out).toBytes();
     }
 
     private static FieldWriter success(MessageType type) {

@@ -50,11 +50,6 @@ public final class ResourceIds {
         return !id.startsWith("jdbc:") && GO_PROTOCOL.matcher(id).find();
     }
 
-    /** Whether other sessions may be unable to complete a prepared XA branch while its own session lives. */
-    public static boolean hidesPreparedBranches(String storedId) {
-        return isMysql(storedId);
-    }
-
     /** Includes MariaDB. */
     public static boolean isMysql(String storedId) {
         return MYSQL.matcher(storedId).lookingAt() || isDataSourceName(storedId);
@@ -81,6 +76,15 @@ public final class ResourceIds {
         }
         Matcher go = GO_TCP.matcher(id);
         return go.matches() ? server(Objects.requireNonNullElse(go.group(1), ""), 3306) + "/" + go.group(2) : id;
+    }
+
+    /** The schema of a table whose name has no qualifier, as far as the id tells; otherwise empty. */
+    public static String defaultSchema(String storedId) {
+        String[] path = database(storedId).split("/", -1);
+        if (isMysql(storedId)) {
+            return path[path.length - 1];
+        }
+        return !storedId.contains("postgres") ? "" : path.length > 2 ? path[2] : "public";
     }
 
     private static String server(String address, int defaultPort) {

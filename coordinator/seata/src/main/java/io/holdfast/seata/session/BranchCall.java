@@ -22,16 +22,14 @@ public record BranchCall(boolean isCommit, String xid, long branchId, BranchType
         ORIGIN,
         /** Those of the same application and host. */
         HOST,
-        /** Those of the same application. In another one, the same action name or URL can lead to other tables. */
-        APPLICATION
+        /** Those of the same application. In another one, the same action name can lead to other tables. */
+        APPLICATION,
+        /** Those of any application with the same database, which holds the undo log. */
+        DATABASE
     }
 
     public BranchCall to(Audience other) {
         return new BranchCall(isCommit, xid, branchId, type, resourceId, data, origin, other, timeoutMillis);
-    }
-
-    public BranchCall withData(byte[] other) {
-        return new BranchCall(isCommit, xid, branchId, type, resourceId, other, origin, audience, timeoutMillis);
     }
 
     public byte[] encode() {

@@ -14,25 +14,21 @@ import java.util.regex.Pattern;
  * @param version     the major version times 100 plus the minor version; 0 if unknown
  * @param isJava      the Go client differs in how it registers, and in the responses that it can read
  * @param application empty if the client has not registered on this connection
- * @param hasAgent    whether Holdfast's agent verifies its work
+ * @param hasAgent    whether Holdfast's agent repairs it
  */
 public record Client(int version, boolean isJava, String application, String group, String host, int port,
-        boolean hasDuplicateDataSource, boolean hasAgent) {
+        boolean hasAgent) {
 
-    public static final int VERSION_1_5 = 105;
     public static final int VERSION_1_6 = 106;
-    public static final int VERSION_1_7 = 107;
     public static final int VERSION_2_0 = 200;
     public static final int VERSION_2_3 = 203;
-    public static final int VERSION_2_6 = 206;
-    public static final int VERSION_2_7 = 207;
     private static final int GO_RESOURCE_MANAGER_VERSION = 105;
     private static final Pattern VERSION = Pattern.compile("(\\d{1,3})\\.(\\d{1,2})\\b.*");
     private static final int MAX_NAME_CHARS = 256;
 
     /** The Go client may send its registration on another of its connections. */
     static Client unregistered(InetSocketAddress address) {
-        return new Client(0, false, "", "", address.getAddress().getHostAddress(), address.getPort(), false, false);
+        return new Client(0, false, "", "", address.getAddress().getHostAddress(), address.getPort(), false);
     }
 
     /** @param awaitsResponse whether the frame is a request, and not a one-way message */
@@ -45,21 +41,21 @@ public record Client(int version, boolean isJava, String application, String gro
         return new Client(
                 number.matches() ? 100 * Integer.parseInt(number.group(1)) + Integer.parseInt(number.group(2)) : 0,
                 isJava(registration, awaitsResponse), registration.application(), registration.group(), host, port,
-                hasDuplicateDataSource, registration.hasAgent());
+                registration.hasAgent());
     }
 
-    /** Whether the connection has named no application, so that it can belong to any of its host. */
-    boolean isAnonymous() {
-        return application.isEmpty();
+    boolean isRegistered() {
+        return version != 0 || !application.isEmpty();
+    }
+
+    /** Only Java clients can have the agent. */
+    public boolean lacksAgent() {
+        return isJava && !hasAgent;
     }
 
     /** The resource that a state machine engine registers. */
     public String stateMachineResourceId() {
         return application + "#" + group;
-    }
-
-    Client withDuplicateDataSource() {
-        return new Client(version, isJava, application, group, host, port, true, hasAgent);
     }
 
     /** Only the Java client awaits the response to the registration of a transaction manager, and has no data source names. */
@@ -77,7 +73,7 @@ public record Client(int version, boolean isJava, String application, String gro
      */
     Client afterUnmergedRequestOfResourceManager() {
         return isJava && !hasAgent && version == GO_RESOURCE_MANAGER_VERSION
-                ? new Client(version, false, application, group, host, port, hasDuplicateDataSource, false)
+                ? new Client(version, false, application, group, host, port, false)
                 : this;
     }
 }

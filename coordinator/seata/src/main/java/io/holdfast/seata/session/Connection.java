@@ -1,6 +1,7 @@
 package io.holdfast.seata.session;
 
 import io.holdfast.seata.codec.BranchType;
+import io.holdfast.seata.codec.ExceptionCode;
 import io.holdfast.seata.codec.Frame;
 import io.holdfast.seata.codec.FrameDecoder;
 import io.holdfast.seata.codec.Message;
@@ -45,10 +46,8 @@ public final class Connection extends SimpleChannelInboundHandler<Frame> {
     private final Connections connections;
     private final RequestHandler handler;
     private final Rejections rejections;
-    private final GoAdmission goAdmission;
     /** The ids as the client has sent them, by their form without credentials. */
     private final Map<String, String> resources = new ConcurrentHashMap<>();
-    private final HazardDetector hazards = new HazardDetector(this::hazardDetected);
     private volatile Client client;
     private volatile boolean hasSentFrame;
     /** Whether the connection has registered as a transaction manager. */
@@ -59,15 +58,13 @@ public final class Connection extends SimpleChannelInboundHandler<Frame> {
     private boolean closesWithReset;
 
     Connection(SocketChannel channel, FrameDecoder decoder, FrameMemory memory, Connections connections,
-            RequestHandler handler, Rejections rejections,
-            GoAdmission goAdmission) {
+            RequestHandler handler, Rejections rejections) {
         this.channel = channel;
         this.decoder = decoder;
         this.memory = memory;
         this.connections = connections;
         this.handler = handler;
         this.rejections = rejections;
-        this.goAdmission = goAdmission;
         this.client = Client.unregistered(channel.remoteAddress());
     }
 
@@ -103,14 +100,6 @@ public final class Connection extends SimpleChannelInboundHandler<Frame> {
         var unused = channel.writeAndFlush(frame.encode(channel.alloc()), channel.voidPromise());
     }
 
-    /** Called on the event loop. Only a Java client reports contexts. */
-    void responded(BranchCall call) {
-        if (client.isJava() && !call.isCommit()
-                && (call.type() == BranchType.TCC || call.type() == BranchType.SAGA_ANNOTATION)) {
-            hazards.actionCancelled(call.resourceId());
-        }
-    }
-
     /** A client waits out its whole timeout for a request that a close interrupts. */
     void closeWhenIdle() {
         channel.eventLoop().execute(() -> {
@@ -128,7 +117,6 @@ public final class Connection extends SimpleChannelInboundHandler<Frame> {
     public void channelInactive(ChannelHandlerContext context) {
         connections.remove(this);
         memory.release(resourceBytes);
-        hazards.closed(client);
     }
 
     @Override
@@ -165,7 +153,6 @@ public final class Connection extends SimpleChannelInboundHandler<Frame> {
 
     @Override
     protected void channelRead0(ChannelHandlerContext context, Frame frame) {
-        hazards.inputReceived();
         if (frame.kind() == Frame.Kind.PING) {
             write(new Frame(Frame.Kind.PONG, frame.id(), frame.body()));
         } else if (frame.kind() == Frame.Kind.RESPONSE && frame.body().length == 0) {
@@ -191,7 +178,7 @@ public final class Connection extends SimpleChannelInboundHandler<Frame> {
             case Message.Merged merged -> receive(frame.id(), held, merged);
             case Message.BranchResponse response -> {
                 if (!connections.calls().complete(response, this)) {
-                    handler.unmatched(client, response, frame.body());
+                    handler.unmatched(client, frame.body());
                 }
             }
             case Message.Unknown unknown ->
@@ -202,25 +189,14 @@ public final class Connection extends SimpleChannelInboundHandler<Frame> {
     private void register(Frame frame, Message.Registration registration) {
         identify(client.registered(registration, frame.kind() == Frame.Kind.REQUEST));
         isTransactionManager |= registration.type() == MessageType.REGISTER_TM;
-        if (!goAdmission.ignores(client, registration)) {
-            registration.resourceIds().forEach(this::addResource);
-            hazards.resourcesRegistered(client, registration.resourceIds());
-            write(new Frame(Frame.Kind.RESPONSE, frame.id(),
-                    Messages.registered(registration.type(), handler.coordinatorId())));
-        }
+        registration.resourceIds().forEach(this::addResource);
+        write(new Frame(Frame.Kind.RESPONSE, frame.id(), Messages.registered(registration.type())));
     }
 
     /** Other instances then complete their branches. A branch names an id whole, although it contains the separator. */
     private void withdraw(List<String> ids) {
         Stream.concat(ids.stream(), Stream.of(String.join(",", ids))).map(ResourceIds::withoutCredentials)
                 .forEach(resources::remove);
-    }
-
-    private void hazardDetected(Hazard hazard) {
-        if (hazard.kind() == Hazard.Kind.DUPLICATE_DATA_SOURCE) {
-            identify(client.withDuplicateDataSource());
-        }
-        handler.hazardDetected(hazard);
     }
 
     private void identify(Client identified) {
@@ -268,19 +244,15 @@ public final class Connection extends SimpleChannelInboundHandler<Frame> {
     }
 
     private CompletableFuture<byte[]> handle(Message.Single single, boolean mayWait) {
-        byte[] refusal = goAdmission.refusal(client, single.request());
-        if (refusal != null) {
-            if (GoAdmission.isAnonymousAction(client, single.request())) {
+        // The branches of a state machine name its states, which are no resources.
+        if (single.request() instanceof Request.OfResource request && request.branchType() != BranchType.SAGA) {
+            if (request.branchType() == BranchType.TCC && !client.isRegistered()) {
+                // No other connection could be trusted with its phase 2. The Go client registers again when it reconnects.
                 closeWhenIdle();
+                return CompletableFuture.completedFuture(Messages.failure(request.type(), ExceptionCode.REGISTER_FAILED,
+                        "this connection has not named its application: retry after the reconnect"));
             }
-            return CompletableFuture.completedFuture(refusal);
-        }
-        if (single.request() instanceof Request.OfResource request) {
-            // The branches of a state machine name its states, which are no resources.
-            if (request.branchType() != BranchType.SAGA) {
-                addResource(request.resourceId());
-            }
-            hazards.requested(client, request);
+            addResource(request.resourceId());
         }
         return handler.handle(client, single, mayWait);
     }

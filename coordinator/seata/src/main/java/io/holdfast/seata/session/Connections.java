@@ -10,11 +10,12 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.function.Consumer;
-import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The open connections of this node, and the choice of the one that receives a call. Thread-safe. */
@@ -24,21 +25,12 @@ public final class Connections {
 
     private final Map<Address, Connection> open = new ConcurrentHashMap<>();
     private final PendingCalls calls = new PendingCalls();
-    private final Predicate<Client> admitted;
-    private final Consumer<Client> whenClosed;
-
-    /** @param admitted selects the clients that may complete the branches of another connection */
-    public Connections(Predicate<Client> admitted, Consumer<Client> whenClosed) {
-        this.admitted = admitted;
-        this.whenClosed = whenClosed;
-    }
 
     void add(Connection connection) {
         open.put(addressOf(connection), connection);
     }
 
     void remove(Connection connection) {
-        whenClosed.accept(connection.client());
         open.remove(addressOf(connection), connection);
         calls.closed(connection);
     }
@@ -53,6 +45,12 @@ public final class Connections {
 
     public int count() {
         return open.size();
+    }
+
+    /** The Java applications that are connected to this node without the agent. */
+    public SortedSet<String> applicationsWithoutAgent() {
+        return open.values().stream().map(Connection::client).filter(Client::lacksAgent).map(Client::application)
+                .collect(Collectors.toCollection(TreeSet::new));
     }
 
     public PendingCalls calls() {
@@ -76,26 +74,33 @@ public final class Connections {
     }
 
     private @Nullable Connection choose(BranchCall call) {
-        List<Connection> audience = open.values().stream().filter(each -> isOfApplication(each.client(), call)
-                && admitted.test(each.client())
-                && (call.audience() == BranchCall.Audience.APPLICATION
-                        || each.client().host().equals(call.origin().host())))
-                .toList();
+        List<Connection> audience = open.values().stream().filter(each -> isInAudience(each.client(), call)).toList();
         List<Connection> candidates = audience.stream().filter(each -> each.hasResource(call.resourceId())).toList();
         if (candidates.isEmpty() && !ResourceIds.hasHiddenCredentials(call.resourceId())) {
             // After a reconnect, the Go client does not register its resources again.
-            candidates = audience.stream().filter(Connection::isOfGoClient).toList();
+            candidates = audience.stream().filter(each -> each.isOfGoClient() && isOfApplication(each.client(), call)).toList();
         }
         return candidates.isEmpty() ? null : candidates.get(ThreadLocalRandom.current().nextInt(candidates.size()));
     }
 
+    private static boolean isInAudience(Client client, BranchCall call) {
+        boolean isOfHost = client.host().equals(call.origin().host());
+        return switch (call.audience()) {
+            case ORIGIN, HOST -> isOfHost && isOfApplication(client, call);
+            case APPLICATION -> isOfApplication(client, call);
+            // A rollback in the wrong database would find no undo log, and succeed.
+            case DATABASE -> isOfHost || !ResourceIds.isLocal(call.resourceId());
+        };
+    }
+
     private static boolean isOfApplication(Client client, BranchCall call) {
         ResourceClient origin = call.origin();
-        if (!client.isAnonymous() && !origin.application().isEmpty()) {
-            return client.application().equals(origin.application());
+        if (client.isRegistered() && client.application().equals(origin.application())) {
+            return true;
         }
         // A URL means the same to all applications of a host, but the name of an action does not.
-        return call.type() != BranchType.TCC && client.host().equals(origin.host());
+        return (client.application().isEmpty() || origin.application().isEmpty()) && call.type() != BranchType.TCC
+                && client.host().equals(origin.host());
     }
 
     /** Asks one client of each database to delete its older undo logs. */

@@ -8,7 +8,6 @@ import java.util.concurrent.atomic.AtomicLong;
 /** Issues the positive, increasing numbers of xids and branches. Nodes start at random offsets within a millisecond. Thread-safe. */
 public final class IdGenerator {
 
-    /** The agent also reads the time of an xid. */
     private static final long EPOCH_MILLIS = Instant.parse("2026-01-01T00:00:00Z").toEpochMilli();
     private static final int OFFSET_BITS = 22;
 
@@ -17,10 +16,6 @@ public final class IdGenerator {
 
     public IdGenerator(InstantSource clock) {
         this.clock = clock;
-    }
-
-    public static long issuedAtMillis(long id) {
-        return EPOCH_MILLIS + (id >> OFFSET_BITS);
     }
 
     public long next() {

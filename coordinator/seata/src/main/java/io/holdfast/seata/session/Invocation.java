@@ -27,17 +27,24 @@ public record Invocation(Client client, String node, String newXid, long newId, 
         return new ResourceClient(client.application(), node, client.host(), client.port());
     }
 
+    /** The flag after the port is unused. It keeps the layout that the nodes of an earlier release read during an upgrade. */
     public byte[] encode() {
         return new FieldWriter().int32(client.version()).flag(client.isJava()).text16(client.application())
-                .text16(client.group()).text16(client.host()).int32(client.port()).flag(client.hasDuplicateDataSource())
+                .text16(client.group()).text16(client.host()).int32(client.port()).flag(false)
                 .flag(client.hasAgent()).text16(node).text16(newXid)
                 .int64(newId).flag(mayWait).bytes32(message.encoded()).toBytes();
     }
 
     public static Invocation decode(byte[] bytes) {
         FieldReader in = new FieldReader(bytes);
-        Client client = new Client(in.int32(), in.flag(), in.text16(), in.text16(), in.text16(), in.int32(), in.flag(),
-                in.flag());
+        int version = in.int32();
+        boolean isJava = in.flag();
+        String application = in.text16();
+        String group = in.text16();
+        String host = in.text16();
+        int port = in.int32();
+        in.flag();
+        Client client = new Client(version, isJava, application, group, host, port, in.flag());
         String node = in.text16();
         String newXid = in.text16();
         long newId = in.int64();

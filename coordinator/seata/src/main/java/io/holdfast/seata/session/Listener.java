@@ -40,14 +40,12 @@ public final class Listener implements AutoCloseable {
      * Opens the port.
      *
      * @param isAllowed the protocol has no authentication, so the address of a client decides
-     * @param allowsGo see {@link GoAdmission}
      * @throws IllegalStateException if the port cannot be bound
      */
-    public Listener(InetSocketAddress address, Predicate<InetAddress> isAllowed, boolean allowsGo, int maxConnections,
+    public Listener(InetSocketAddress address, Predicate<InetAddress> isAllowed, int maxConnections,
             Connections connections, RequestHandler handler, MeterRegistry registry) {
         this.connections = connections;
         Rejections rejections = new Rejections(registry);
-        GoAdmission goAdmission = new GoAdmission(allowsGo, rejections);
         FrameMemory.Budgets budgets = FrameMemory.Budgets.ofHeap();
         threads = new MultiThreadIoEventLoopGroup(Math.max(1, Runtime.getRuntime().availableProcessors() / 2),
                 new DefaultThreadFactory("holdfast-seata", true), NioIoHandler.newFactory());
@@ -62,7 +60,7 @@ public final class Listener implements AutoCloseable {
                             channel.pipeline().addLast(new FlushConsolidationHandler(MAX_WRITES_PER_FLUSH, true),
                                     new ReadTimeoutHandler(IDLE_SECONDS), decoder,
                                     new Connection(channel, decoder, new FrameMemory(budgets, channel), connections,
-                                            handler, rejections, goAdmission));
+                                            handler, rejections));
                         } else {
                             rejections.closed(client.getHostAddress(), isAllowed.test(client)
                                     ? "the limit of " + maxConnections + " connections is reached"

@@ -16,7 +16,7 @@ public final class PendingCalls {
 
     private record Key(String xid, long branchId, boolean isCommit) {}
 
-    private record Pending(Connection receiver, BranchCall request, int frameId, boolean isToOrigin,
+    private record Pending(Connection receiver, int frameId, boolean isToOrigin,
             CompletableFuture<Delivery> end) {}
 
     private final Map<Key, Pending> pending = new ConcurrentHashMap<>();
@@ -26,7 +26,7 @@ public final class PendingCalls {
         byte[] body = Messages.branchCall(call.isCommit(), call.xid(), call.branchId(), call.type(),
                 receiver.fullResourceId(call.resourceId()), call.data());
         Key key = new Key(call.xid(), call.branchId(), call.isCommit());
-        Pending sent = new Pending(receiver, call, nextFrameId(), isToOrigin, new CompletableFuture<>());
+        Pending sent = new Pending(receiver, nextFrameId(), isToOrigin, new CompletableFuture<>());
         // The call of an earlier leader ends by its timeout.
         pending.put(key, sent);
         var unused = sent.end()
@@ -51,9 +51,6 @@ public final class PendingCalls {
      */
     public boolean complete(Message.BranchResponse response, @Nullable Connection sender) {
         Pending call = pending.get(new Key(response.xid(), response.branchId(), response.isCommit()));
-        if (call != null && sender != null) {
-            sender.responded(call.request());
-        }
         return call != null && call.end().complete(new Delivery(Delivery.End.RESPONSE, response.status(),
                 call.isToOrigin() && call.receiver().equals(sender), call.receiver().client().version(),
                 response.error()));

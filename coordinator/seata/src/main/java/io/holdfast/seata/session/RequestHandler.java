@@ -1,7 +1,6 @@
 package io.holdfast.seata.session;
 
 import io.holdfast.seata.codec.Message;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** What the connections need from the rest of the server. Its methods are called on I/O threads, and must not block. */
@@ -17,14 +16,9 @@ public interface RequestHandler {
      */
     CompletableFuture<byte[]> handle(Client client, Message.Single request, boolean mayWait);
 
-    /** Distinguishes this server or cluster from others. Empty while a cluster has no leader. */
-    Optional<String> coordinatorId();
-
     /** A connection has named a resource for the first time. */
     void resourceAdded(Client client, String resourceId);
 
-    void hazardDetected(Hazard hazard);
-
     /** A response has arrived that no call of this node awaits. */
-    void unmatched(Client client, Message.BranchResponse response, byte[] encoded);
+    void unmatched(Client client, byte[] encoded);
 }

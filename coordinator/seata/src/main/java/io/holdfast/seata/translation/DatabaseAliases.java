@@ -45,37 +45,12 @@ public record DatabaseAliases(Map<String, List<String>> others) {
         return name.contains("?") ? name.substring(0, name.indexOf('?')) : name;
     }
 
-    /**
-     * A row conflicts under every name, so held locks stay effective when the configuration changes.
-     *
-     * @param isComplete whether all aliases are listed. Otherwise, all databases share their locks
-     */
-    RowLocks locks(String storedId, List<Row> rows, boolean isComplete) {
+    /** A row conflicts under every name, so held locks stay effective when the configuration changes. */
+    RowLocks locks(String storedId, List<Row> rows) {
         String name = nameOf(storedId);
         List<String> aliases = new ArrayList<>(others.getOrDefault(name, List.of()));
-        aliases.addFirst(isComplete ? RowLocks.ANY_DATABASE : name);
-        return new RowLocks(isComplete ? name : RowLocks.ANY_DATABASE, aliases, rows);
-    }
-
-    /** The name of a database, followed by those of its aliases, whatever schemas their entry has. */
-    List<String> namesOf(String url) {
-        String name = nameOf(ResourceIds.withoutCredentials(url));
-        return Stream.concat(Stream.of(name),
-                others.entrySet().stream().filter(entry -> withoutSchema(entry.getKey()).equals(name))
-                        .flatMap(entry -> entry.getValue().stream()).map(DatabaseAliases::withoutSchema))
-                .distinct().toList();
-    }
-
-    private static String withoutSchema(String name) {
-        int schema = name.indexOf('/', name.indexOf('/') + 1);
-        return schema < 0 ? name : name.substring(0, schema);
-    }
-
-    /** @param isComplete whether all aliases are listed. Otherwise, only a MySQL URL and one of another engine are known to differ */
-    boolean mayBeSame(String storedId, String otherStoredId, boolean isComplete) {
-        String name = nameOf(storedId);
-        String other = nameOf(otherStoredId);
-        return name.equals(other) || others.getOrDefault(name, List.of()).contains(other)
-                || !isComplete && ResourceIds.isMysql(storedId) == ResourceIds.isMysql(otherStoredId);
+        // The open transactions of an earlier release hold their rows under this name.
+        aliases.addFirst(RowLocks.ANY_DATABASE);
+        return new RowLocks(name, aliases, rows);
     }
 }

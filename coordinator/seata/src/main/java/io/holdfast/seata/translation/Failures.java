@@ -4,14 +4,12 @@ import io.holdfast.api.ErrorCode;
 import io.holdfast.core.Command;
 import io.holdfast.core.Reply;
 import io.holdfast.engine.Coordinator;
-import io.holdfast.engine.operations.ApiProblem;
 import io.holdfast.seata.codec.ExceptionCode;
 import io.holdfast.seata.codec.GlobalStatus;
 import io.holdfast.seata.codec.MessageType;
 import io.holdfast.seata.codec.Messages;
 import io.holdfast.seata.session.Invocation;
 import io.holdfast.seata.session.RequestHandler;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
 /** Builds the responses that make a client throw. Thread-safe: no state. */
@@ -43,12 +41,6 @@ public final class Failures {
         return invocation.request().type() == MessageType.ROLLBACK
                 ? Messages.status(MessageType.COMMIT, GlobalStatus.UNKNOWN)
                 : Messages.status(MessageType.ROLLBACK, GlobalStatus.TIMEOUT_ROLLBACKING);
-    }
-
-    /** Whether a future has failed because of a guard or invalid input, so that a repetition would fail too. */
-    static boolean isRefusal(Throwable failure) {
-        Throwable cause = Objects.requireNonNullElse(failure.getCause(), failure);
-        return cause instanceof ApiProblem || cause instanceof IllegalArgumentException;
     }
 
     /** Fails like an engine that has stopped if another leader may accept the command. */

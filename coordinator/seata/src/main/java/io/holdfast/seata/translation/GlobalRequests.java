@@ -8,7 +8,6 @@ import io.holdfast.core.Branch;
 import io.holdfast.core.CallPolicy;
 import io.holdfast.core.Command;
 import io.holdfast.core.KindTerms;
-import io.holdfast.core.Payload;
 import io.holdfast.core.Reply;
 import io.holdfast.core.ResourceType;
 import io.holdfast.core.SagaOrder;
@@ -25,7 +24,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Translates the requests of transaction managers. Thread-safe. */
@@ -34,26 +32,19 @@ final class GlobalRequests {
     /** The value of {@link Attributes#wire}. */
     private static final String PROTOCOL = "seata";
     private static final String STATE_MACHINE_PREFIX = "$Saga_";
-    private static final Pattern XID = Pattern.compile(".+:\\d{1,5}:\\d{1,19}");
     private static final int DEFAULT_TIMEOUT_MILLIS = 60_000;
     /** Applications read their own writes after a commit. */
     private static final long PHASE_TWO_WAIT_MILLIS = 10_000;
     /** The Go client truncates its start time to seconds. */
     private static final long CLOCK_LEAD_MILLIS = 1_000;
-    /** A Java client starts its clock before the begin. By default it waits 10 seconds for a connection and 30 for a response. */
-    private static final long SLOWEST_BEGIN_MILLIS = 40_000;
     private static final int MAX_LABEL_CHARS = 256;
     static final CallPolicy POLICY = new CallPolicy(15_000, 500, 30_000, 1_000, 0);
 
     private final TranslationOptions options;
-    private final Incident.Recorder incidents;
-    private final CommitReview review;
     private final InstantSource clock;
 
-    GlobalRequests(TranslationOptions options, Incident.Recorder incidents, CommitReview review, InstantSource clock) {
+    GlobalRequests(TranslationOptions options, InstantSource clock) {
         this.options = options;
-        this.incidents = incidents;
-        this.review = review;
         this.clock = clock;
     }
 
@@ -61,10 +52,6 @@ final class GlobalRequests {
         Client client = invocation.client();
         long timeoutMillis = request.timeoutMillis() > 0 ? request.timeoutMillis() : DEFAULT_TIMEOUT_MILLIS;
         boolean isMachine = request.name().startsWith(STATE_MACHINE_PREFIX);
-        if (isMachine) {
-            MachineRequests.requireAccepted(client, options);
-        }
-        ModeAdmission.requireLauncher(client, options);
         Command begin = new Command.Begin(invocation.newXid(), Mode.TCC, isMachine ? 0 : timeoutMillis, POLICY,
                 SagaOrder.SEQUENTIAL, attributes(client.application(), request.name()), List.of())
                 .as(isMachine
@@ -91,47 +78,21 @@ final class GlobalRequests {
         return label.toString();
     }
 
-    /** A sub-machine binds its own id in place of the xid, and the services that it calls inherit that. */
-    static boolean isSubMachineId(String unknownId) {
-        return !XID.matcher(unknownId).matches();
-    }
-
-    /** The caller of a lost transaction assumes that its branches are rolled back. */
-    private CompletableFuture<Reply> conclude(Coordinator coordinator, Invocation invocation, String xid,
-            Decision decision) {
-        return Failures.submit(coordinator, new Command.Conclude(xid, decision))
-                .thenCompose(reply -> ownTransaction(reply) == null && XID.matcher(xid).matches()
-                        ? incidents
-                                .record(Incident.UNKNOWN_TRANSACTION, xid, "unknown", invocation.origin(),
-                                        Payload.EMPTY)
-                                .thenApply(recorded -> reply)
-                        : CompletableFuture.completedFuture(reply));
-    }
-
     /** An unknown xid fails too: another coordinator may have begun it, and will roll it back. */
-    CompletableFuture<byte[]> commit(Coordinator coordinator, Invocation invocation, String xid) {
-        return coordinator.peek(xid).thenCompose(known -> review.beforeDecision(known, invocation.origin()))
-                .thenCompose(reviewed -> conclude(coordinator, invocation, xid, Decision.CONFIRM))
-                .thenCompose(reply -> {
-                    Transaction transaction = ownTransaction(reply);
-                    if (transaction == null) {
-                        return CompletableFuture.completedFuture(Failures.unreadable(invocation));
-                    }
-                    if (!Statuses.isCommitted(transaction)) {
-                        return review.afterDecision(transaction)
-                                .thenApply(reviewed -> Failures.unreadable(invocation));
-                    }
-                    return review.afterDecision(transaction)
-                            .thenCompose(reviewed -> phaseTwoOfCommit(coordinator, invocation, transaction))
-                            .thenApply(status -> status == GlobalStatus.COMMIT_FAILED
-                                    ? Failures.unreadable(invocation)
-                                    : Messages.status(MessageType.COMMIT, status));
-                });
+    static CompletableFuture<byte[]> commit(Coordinator coordinator, Invocation invocation, String xid) {
+        return Failures.submit(coordinator, new Command.Conclude(xid, Decision.CONFIRM)).thenCompose(reply -> {
+            Transaction transaction = ownTransaction(reply);
+            if (transaction == null || !Statuses.isCommitted(transaction)) {
+                return CompletableFuture.completedFuture(Failures.unreadable(invocation));
+            }
+            return phaseTwoOfCommit(coordinator, transaction).thenApply(status -> status == GlobalStatus.COMMIT_FAILED
+                    ? Failures.unreadable(invocation)
+                    : Messages.status(MessageType.COMMIT, status));
+        });
     }
 
     /** Phase 2 of an AT branch only deletes its undo log. */
-    private CompletableFuture<GlobalStatus> phaseTwoOfCommit(Coordinator coordinator, Invocation invocation,
-            Transaction decided) {
+    private static CompletableFuture<GlobalStatus> phaseTwoOfCommit(Coordinator coordinator, Transaction decided) {
         if (hasCommittedAllData(decided)) {
             return CompletableFuture.completedFuture(GlobalStatus.COMMITTED);
         }
@@ -140,23 +101,11 @@ final class GlobalRequests {
             return coordinator.whenDelivered(decided).orTimeout(PHASE_TWO_WAIT_MILLIS, TimeUnit.MILLISECONDS)
                     .handle((done, failure) -> done == null ? GlobalStatus.COMMIT_RETRYING : GlobalStatus.COMMITTED);
         }
-        return Awaiting.until(coordinator, decided, now -> hasCommittedAllData(now) || now.isBlocked(),
-                PHASE_TWO_WAIT_MILLIS)
-                .thenCompose(
-                        now -> !now.isBlocked() && hasPendingXaBranch(now) && !options.accepts(Risk.SLOW_XA_COMMITS)
-                                ? incidents
-                                        .record(Incident.SLOW_XA_COMMIT, now.gid(), "commit", invocation.origin(),
-                                                Payload.EMPTY)
-                                        .thenApply(recorded -> now)
-                                : CompletableFuture.completedFuture(now))
+        return Awaiting
+                .until(coordinator, decided, now -> hasCommittedAllData(now) || now.isBlocked(), PHASE_TWO_WAIT_MILLIS)
                 .thenApply(now -> now.isBlocked()
                         ? GlobalStatus.COMMIT_FAILED
                         : hasCommittedAllData(now) ? GlobalStatus.COMMITTED : GlobalStatus.COMMIT_RETRYING);
-    }
-
-    private static boolean hasPendingXaBranch(Transaction transaction) {
-        return !transaction.state().isFinished() && transaction.branches().stream()
-                .anyMatch(branch -> typeOf(branch) == ResourceType.XA && branch.forward() != Branch.Progress.DONE);
     }
 
     private static boolean hasCommittedAllData(Transaction transaction) {
@@ -169,7 +118,7 @@ final class GlobalRequests {
     }
 
     CompletableFuture<byte[]> rollback(Coordinator coordinator, Invocation invocation, String xid) {
-        return conclude(coordinator, invocation, xid, Decision.CANCEL).thenCompose(reply -> {
+        return Failures.submit(coordinator, new Command.Conclude(xid, Decision.CANCEL)).thenCompose(reply -> {
             Transaction transaction = ownTransaction(reply);
             boolean mustFail = mayReplaceCommit(invocation.client(), transaction);
             if (transaction == null) {
@@ -195,11 +144,8 @@ final class GlobalRequests {
         if (client.isJava() && client.version() != Client.VERSION_1_6) {
             return false;
         }
-        long leadMillis = client.isJava() && !options.accepts(Risk.LEGACY_TIMEOUTS)
-                ? SLOWEST_BEGIN_MILLIS
-                : CLOCK_LEAD_MILLIS;
         return transaction == null || clock.millis() - transaction.terms().createdWallMillis()
-                + leadMillis >= transaction.terms().deadlineMillis();
+                + CLOCK_LEAD_MILLIS >= transaction.terms().deadlineMillis();
     }
 
     static CompletableFuture<byte[]> status(Coordinator coordinator, MessageType type, String xid) {

@@ -13,7 +13,6 @@ import io.holdfast.core.Transaction;
 import io.holdfast.engine.PayloadsAtEnd;
 import io.holdfast.engine.operations.Decisions;
 import io.holdfast.seata.translation.Incident;
-import io.holdfast.seata.translation.MachineRecovery;
 import io.holdfast.server.api.Notice.Type;
 import java.util.List;
 import java.util.Locale;
@@ -101,15 +100,13 @@ public final class Consequences {
         blocked(transaction, transaction.state() == State.CONFIRMING
                 ? Type.RETRIES_BLOCKED_COMMIT
                 : Type.RETRIES_BLOCKED_ROLLBACK, notices);
-        notices.addIf(MachineRecovery.isUnreported(transaction), Type.EARLY_RECOVERY);
-        notices.addIf(MachineRecovery.compensatesNested(transaction), Type.ESCAPED_WRITES);
         if (transaction.isPaused()) {
             notices.add(Type.STAYS_PAUSED);
         } else if (OwedCall.urls(transaction).findAny().isEmpty()) {
             notices.addIf(!transaction.isBlocked(), Type.NOTHING_TO_CALL);
         } else if (transaction.isPrepared()
                 && transaction.terms().kindTerms() instanceof KindTerms.StateMachine) {
-            notices.addIf(!MachineRecovery.isUnreported(transaction), Type.CALLS_NOW);
+            notices.add(Type.CALLS_NOW);
         } else if (transaction.isPrepared()) {
             notices.add(transaction.kind() == TransactionKind.WORKFLOW ? Type.RUNS_AGAIN : Type.EARLY_CALLBACK);
         } else {

@@ -13,7 +13,6 @@ import io.holdfast.etcd.EtcdAddress;
 import io.holdfast.files.TextFile;
 import io.holdfast.protocol.dtm.CallOrder;
 import io.holdfast.seata.translation.DatabaseAliases;
-import io.holdfast.seata.translation.Risk;
 import io.holdfast.seata.translation.TranslationOptions;
 import io.holdfast.server.participant.AllowList;
 import io.holdfast.server.settings.EtcdSource;
@@ -27,7 +26,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -111,9 +109,7 @@ public final class ConfigLoader {
         return new SeataConfig(port, advertised,
                 new TranslationOptions(parsed(Setting.SEATA_RESOURCE_ALIASES, DatabaseAliases::parse),
                         (int) number(Setting.SEATA_LOCK_WAIT_MILLIS),
-                        flag(Setting.SEATA_SEQUENTIAL_CALLS),
-                        parsed(Setting.SEATA_ACCEPTED_RISKS,
-                                keys -> Set.copyOf(keys.stream().map(Risk::parse).toList()))),
+                        flag(Setting.SEATA_SEQUENTIAL_CALLS), flag(Setting.SEATA_REQUIRE_AGENT)),
                 texts(Setting.SEATA_PREDECESSORS).stream()
                         .map(address -> SeataConfig.address(Setting.SEATA_PREDECESSORS, address)).toList(),
                 registry == null ? null : DiscoveryConfig.ofSeata(Setting.SEATA_REGISTRY, registry, advertised));

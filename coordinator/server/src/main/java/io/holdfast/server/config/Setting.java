@@ -49,9 +49,8 @@ public enum Setting implements ConfigKey {
             "Maximum time that one request waits in the queue of a row lock. By default, a client repeats it 30 times."),
     SEATA_SEQUENTIAL_CALLS("seata.sequentialCalls", new Form.Flag(true),
             "Calls the branches of a Seata transaction one at a time, as Seata does. Disable it only if their resources are independent."),
-    SEATA_ACCEPTED_RISKS("seata.acceptedRisks", new Form.Texts(""),
-            "[Modes](seata.md#modes) to enable, such as `state-machines`, and other [guards](seata-guards.md) to disable.",
-            "--seata-accept"),
+    SEATA_REQUIRE_AGENT("seata.requireAgent", new Form.Flag(false),
+            "Refuses the transactions and branches of Java clients that run without [the agent](seata.md#the-agent)."),
     ALLOW("allow", new Form.Texts("127.0.0.0/8, ::1/128"),
             "Host names, IP addresses and CIDR blocks of the participants that the server may call. All"
                     + " other addresses are rejected.",

@@ -12,7 +12,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Checks what the leader has observed of begins and participant calls. */
@@ -64,7 +63,7 @@ final class TrafficChecks {
 
     /** Other errors can contain the response of a participant. */
     private static String incidentOf(Overview.Cause cause) {
-        return Stream.of(Incident.values())
+        return Incident.all().stream()
                 .filter(incident -> !cause.error().isEmpty() && incident.advice().startsWith(cause.error()))
                 .findFirst().map(incident -> " Cause: " + incident.advice() + ".").orElse("");
     }
@@ -94,7 +93,7 @@ final class TrafficChecks {
                         "Check the participant's load, database and latest deployment. This command lists the waiting transactions.",
                         ShellCommand.holdfast("tx", "list", "--target=" + target));
             } else if (!verdict.equals("normal") && participant.path("callsLastMinute").asLong() > 0
-                    && Stream.of(Incident.values()).noneMatch(incident -> incident.address().equals(target))) {
+                    && Incident.all().stream().noneMatch(incident -> incident.address().equals(target))) {
                 unknown.add(target);
             }
         }

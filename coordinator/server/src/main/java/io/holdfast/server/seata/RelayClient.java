@@ -44,7 +44,6 @@ final class RelayClient implements Cluster, AutoCloseable {
     private final ClientFactory factory;
     private final Map<URI, WebClient> clients = new ConcurrentHashMap<>();
     private final Set<SentRequest> requests = ConcurrentHashMap.newKeySet();
-    private volatile long leaderSinceNanos;
 
     RelayClient(ClusterPart cluster, @Nullable AccessToken token) {
         this.cluster = cluster;
@@ -62,14 +61,9 @@ final class RelayClient implements Cluster, AutoCloseable {
     /** A leader that is frozen or cut off would otherwise hold its requests until their clients give up. */
     private void followLeader() {
         CompletableFuture<Void> change = cluster.leadership().change();
-        leaderSinceNanos = System.nanoTime();
         String leader = leader();
         requests.stream().filter(sent -> !sent.leader().equals(leader)).forEach(sent -> sent.response().abort());
         var unused = change.thenRun(this::followLeader);
-    }
-
-    long leaderSinceNanos() {
-        return leaderSinceNanos;
     }
 
     @Override

@@ -4,7 +4,6 @@ import io.holdfast.api.Decision;
 import io.holdfast.api.State;
 import io.holdfast.core.Command;
 import io.holdfast.core.KindTerms;
-import io.holdfast.core.Payload;
 import io.holdfast.core.Reply;
 import io.holdfast.core.ResourceClient;
 import io.holdfast.core.StoredValue;
@@ -12,6 +11,7 @@ import io.holdfast.core.Transaction;
 import io.holdfast.engine.Coordinator;
 import io.holdfast.engine.EngineFigures;
 import io.holdfast.seata.translation.Incident;
+import io.holdfast.seata.translation.IncidentStore;
 import io.holdfast.server.data.RestoreMarker;
 import java.io.IOException;
 import java.util.List;
@@ -43,6 +43,7 @@ public final class RestoreGuard {
     private final Supplier<CompletableFuture<EngineFigures>> figures;
 
     private final RestoreMarker marker;
+    private final IncidentStore incidents;
     private volatile boolean isMarked;
     /** Final once set, because a restore requires a restart. */
     private volatile boolean isReviewed;
@@ -52,6 +53,7 @@ public final class RestoreGuard {
         this.coordinator = coordinator;
         this.figures = figures;
         this.marker = marker;
+        this.incidents = new IncidentStore(coordinator, SERVER);
         this.isMarked = marker.mayExist();
     }
 
@@ -125,8 +127,7 @@ public final class RestoreGuard {
         State state = await(coordinator.find(Incident.gid(subject, part))
                 .thenApply(view -> view == null ? State.TRYING : view.transaction().state()));
         if (state == State.TRYING) {
-            await(Incident.recorder(coordinator).record(Incident.RESTORED_BACKUP, subject, part, SERVER,
-                    Payload.EMPTY));
+            await(incidents.record(Incident.RESTORED_BACKUP, subject, part));
         } else if (state == State.SETTLED_BY_HAND && releaseUnlessInDoubt()) {
             store(REVIEWED, restores);
         }
@@ -141,8 +142,8 @@ public final class RestoreGuard {
                     PAGE_SIZE)));
             for (Transaction transaction : page.transactions()) {
                 if (isInDoubt(transaction)) {
-                    await(Incident.recorder(coordinator).record(Incident.RESTORED_TRANSACTION, transaction.gid(),
-                            "restore", SERVER, Payload.EMPTY));
+                    await(incidents.record(Incident.RESTORED_TRANSACTION, transaction.gid(),
+                            "restore"));
                     if (!transaction.state().isFinished() && !pause(transaction)) {
                         return false;
                     }

@@ -4,14 +4,11 @@ import io.holdfast.config.Principal;
 import io.holdfast.config.Role;
 import io.holdfast.discovery.ExclusiveRegistration;
 import io.holdfast.engine.Coordinator;
-import io.holdfast.seata.Availability;
 import io.holdfast.seata.Cluster;
 import io.holdfast.seata.SeataService;
 import io.holdfast.seata.session.Listener;
-import io.holdfast.seata.translation.Incident;
 import io.holdfast.seata.translation.MachineRecovery;
 import io.holdfast.seata.translation.PhaseTwo;
-import io.holdfast.seata.translation.Risk;
 import io.holdfast.seata.translation.Translator;
 import io.holdfast.server.cluster.ClusterPart;
 import io.holdfast.server.config.SeataConfig;
@@ -21,6 +18,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.SortedSet;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -67,7 +65,6 @@ public final class SeataServer implements AutoCloseable {
         InstantSource clock = InstantSource.system();
         drainMillis = server.drainMillis();
         relay = host.cluster() == null ? null : new RelayClient(host.cluster(), server.token());
-        long startNanos = System.nanoTime();
         Cluster cluster = relay == null ? Cluster.NONE : relay;
         ClusterPart node = host.cluster();
         Supplier<String> coordinatorId = () -> node == null ? config.advertised() : node.group().get().toString();
@@ -77,33 +74,21 @@ public final class SeataServer implements AutoCloseable {
         PredecessorWatch predecessors = new PredecessorWatch(config.predecessors());
         predecessors.check();
         RestoreGuard restores = host.restores();
-        Incident.Recorder incidents = Incident.recorder(host.engine());
-        Availability availability = new Availability(cluster, clock);
         Translator translator = new Translator(application -> host.coordinators().apply(principal(application)),
-                host.engine(), incidents, config.translation(), () -> otherCoordinator(predecessors),
-                restores::isSuspended,
-                availability, relay == null ? () -> startNanos : relay::leaderSinceNanos, clock,
-                host.registry());
-        service = new SeataService(config.advertised(), coordinatorId, cluster, availability, translator,
-                host.participants()::reachable, clock,
+                config.translation(), () -> otherCoordinator(predecessors), restores::isSuspended, clock, host.registry());
+        service = new SeataService(config.advertised(), cluster, translator, host.participants()::reachable, clock,
                 host.registry());
         host.participants()
-                .start(new PhaseTwo(service::deliver, config.translation(), availability, clock,
-                        incidents),
-                        new MachineRecovery(service::deliver, host.engine(), config.translation(),
-                                availability::isUninterruptedSince, clock),
-                        restores);
+                .start(new PhaseTwo(service::deliver, clock), new MachineRecovery(service::deliver, host.engine()), restores);
         host.endpoints().start(service);
         listener = new Listener(new InetSocketAddress(server.listenAddress(), config.port()),
                 address -> address.isLoopbackAddress() || server.trusted().contains(address),
-                config.translation().accepts(Risk.GO_CLIENTS),
                 OpenFiles.ofThisProcess().connections() / 2, service.connections(), service, host.registry());
         var unused = scheduler.scheduleWithFixedDelay(predecessors::check, 1, 1, TimeUnit.SECONDS);
         unused = scheduler.scheduleWithFixedDelay(
                 () -> UndoLogRetention.run(host.engine(), restores, service.connections(), clock),
                 UNDO_LOG_DELAY_MINUTES,
                 UNDO_LOG_PERIOD_MINUTES, TimeUnit.MINUTES);
-        unused = scheduler.scheduleWithFixedDelay(availability::poll, 1, 1, TimeUnit.SECONDS);
         unused = scheduler.scheduleWithFixedDelay(restores::check, 0, 1, TimeUnit.SECONDS);
         if (registration != null) {
             registration.start(() -> cluster.leader() != null);
@@ -120,6 +105,11 @@ public final class SeataServer implements AutoCloseable {
         boolean isValid = SERVICE_NAME.matcher(application).matches()
                 && !Principal.RESERVED_NAMES.contains(application);
         return Principal.of(isValid ? application : OTHER_SERVICE, Role.SERVICE);
+    }
+
+    /** The Java applications that are connected to this node without the agent. */
+    public SortedSet<String> applicationsWithoutAgent() {
+        return service.connections().applicationsWithoutAgent();
     }
 
     /** Leaves the service registry, and waits briefly for clients to notice. */

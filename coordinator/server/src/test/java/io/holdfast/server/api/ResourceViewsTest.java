@@ -127,7 +127,7 @@ class ResourceViewsTest {
 
     @Test
     void incidentIsNotDescribedAsARollback() {
-        knows(apply(begin("g"), incident("g", Incident.FAILED_AT_BRANCH), ROLL_BACK), NO_CLIENT);
+        knows(apply(begin("g"), incident("g", new Incident("FAILED_AT_BRANCH")), ROLL_BACK), NO_CLIENT);
         JsonNode json = show();
 
         assertThat(json.path("incident").asBoolean()).isTrue();

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.config.ConfigException;
 import io.holdfast.seata.translation.DatabaseAliases;
-import io.holdfast.seata.translation.Risk;
 import io.holdfast.seata.translation.TranslationOptions;
 import java.io.IOException;
 import java.net.URI;
@@ -14,7 +13,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -39,12 +37,12 @@ class SeataConfigTest {
     void portAdvertisesTheBindAddress() throws IOException {
         assertThat(ConfigLoader
                 .load(null,
-                        Map.of(Setting.SEATA_PORT, List.of("8091"), Setting.SEATA_ACCEPTED_RISKS, List.of("tcc-mode")))
+                        Map.of(Setting.SEATA_PORT, List.of("8091")))
                 .seata())
                 .isEqualTo(new SeataConfig(8091, "127.0.0.1:8091",
-                        new TranslationOptions(DatabaseAliases.NONE, 100, true, Set.of(Risk.TCC_MODE)), List.of(),
+                        new TranslationOptions(DatabaseAliases.NONE, 100, true, false), List.of(),
                         null));
-        assertThat(seata("listen: '::1'\nseata.acceptedRisks: [at-mode]\nseata.port: 8091").advertised())
+        assertThat(seata("listen: '::1'\nseata.port: 8091").advertised())
                 .isEqualTo("[::1]:8091");
     }
 
@@ -60,14 +58,14 @@ class SeataConfigTest {
                     - jdbc:mysql://db:3306/shop jdbc:mysql://proxy:6033/shop
                   lockWaitMillis: 0
                   sequentialCalls: false
-                  acceptedRisks: [go-clients, legacy-xa]
+                  requireAgent: true
                 """);
 
         assertThat(config.advertised()).isEqualTo("10.0.0.5:18091");
         assertThat(config.predecessors()).containsExactly(URI.create("tcp://10.0.0.6:8091"));
         assertThat(config.translation()).isEqualTo(new TranslationOptions(new DatabaseAliases(
                 Map.of("db:3306/shop", List.of("proxy:6033/shop"), "proxy:6033/shop", List.of("db:3306/shop"))), 0,
-                false, Set.of(Risk.GO_CLIENTS, Risk.LEGACY_XA)));
+                false, true));
         assertThat(config.registry()).isNotNull();
         assertThat(config.toString()).doesNotContain("sesame");
     }
@@ -84,7 +82,6 @@ class SeataConfigTest {
             port: 8091, predecessors: ['127.0.0.1:8091']                          | other servers
             port: 8091, predecessors: [old]                                       | seata.predecessors
             port: 8091, resourceAliases: ['jdbc:mysql://db/shop']                 | seata.resourceAliases
-            port: 8091, acceptedRisks: [all]                                      | allowed: at-mode, tcc-mode
             port: 8091, lockWaitMillis: 5001                                      | seata.lockWaitMillis
             port: 8091, registry: 'redis://10.0.0.9:6379'                         | seata.registry
             """)

@@ -77,7 +77,7 @@ class ConsoleBrowserIT {
         BrowserChecks checks = new BrowserChecks("locks");
         int seataPort = FreePort.choose();
         try (ServerProcess server = startServer(
-                CONFIGURATION + "seata.acceptedRisks: [at-mode]\nseata.port: " + seataPort)) {
+                CONFIGURATION + "seata.port: " + seataPort)) {
             checks.run("locks", server.url(), seataPort);
         }
     }

@@ -54,7 +54,7 @@ class MetricsIT {
                 """);
         int seataPort = FreePort.choose();
         Path config = Files.writeString(place.resolve("holdfast.yaml"),
-                "workers: {elsewhere: {most: 2}}\nseata.acceptedRisks: [at-mode, tcc-mode]\nseata.port: " + seataPort
+                "workers: {elsewhere: {most: 2}}\nseata.port: " + seataPort
                         + "\nsettings: " + settings);
         try (ServerProcess server = ServerProcess.start(place.resolve("data"), FreePort.choose(), "--config",
                 config.toString());

@@ -62,7 +62,7 @@ class BlockedRollbackTest {
 
     @Test
     void incidentIsListedWithoutADecision() {
-        submit(begin("doubt"), SeataCommands.incident("doubt", Incident.RETRIED_WRITE),
+        submit(begin("doubt"), SeataCommands.incident("doubt", new Incident("RETRIED_WRITE")),
                 new Command.Conclude("doubt", Decision.CANCEL));
 
         assertThat(run(0, "list")).contains("awaits a review", "an operator").doesNotContain("cancel");
@@ -72,7 +72,7 @@ class BlockedRollbackTest {
 
     @Test
     void listSelectsOrOmitsIncidents() {
-        submit(begin("doubt"), SeataCommands.incident("doubt", Incident.RETRIED_WRITE), begin("order"));
+        submit(begin("doubt"), SeataCommands.incident("doubt", new Incident("RETRIED_WRITE")), begin("order"));
 
         assertThat(run(0, "list --incidents")).contains("doubt").doesNotContain("order");
         assertThat(run(0, "list --incidents=false")).contains("order").doesNotContain("doubt");

@@ -1,0 +1,32 @@
+package io.holdfast.seata.translation;
+
+import io.holdfast.core.Payload;
+import io.holdfast.seata.codec.BranchStatus;
+import io.holdfast.seata.codec.FieldWriter;
+import java.util.Arrays;
+
+/**
+ * What a client has reported about an XA branch that has nothing to commit. Phase 2 still runs, but may find nothing: pgjdbc 42.7.10 votes
+ * read-only for a branch that it has prepared, and a prepare can complete after its client has given up. The vote is stored as the payload,
+ * which XA clients ignore.
+ */
+enum XaVote {
+
+    READ_ONLY(BranchStatus.PHASE_ONE_READ_ONLY),
+    /** The application has seen the failure, and can still commit its other branches. */
+    ROLLED_BACK(BranchStatus.PHASE_ONE_FAILED);
+
+    private final BranchStatus status;
+
+    XaVote(BranchStatus status) {
+        this.status = status;
+    }
+
+    Payload payload() {
+        return Payload.of(new FieldWriter().constant(status).toBytes());
+    }
+
+    boolean isIn(Payload stored) {
+        return Arrays.equals(stored.bytes(), payload().bytes());
+    }
+}
