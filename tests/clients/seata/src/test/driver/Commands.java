@@ -89,7 +89,7 @@ final class Commands {
             String argument = step.path(2).asText();
             switch (step.get(0).asText()) {
                 case "at" -> databases.autoCommit(target, argument);
-                case "atBatch" -> databases.batch(target, argument);
+                case "atBatch" -> databases.batch(target, argument.lines().toList());
                 case "atTransaction" -> databases.transaction(target, argument.split("\n"));
                 case "atUnacknowledged" -> databases.unacknowledged(target, argument);
                 case "xa" -> databases.xa(target, argument, true);

@@ -8,6 +8,7 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
 import javax.sql.DataSource;
@@ -58,10 +59,14 @@ public final class Databases {
         }
     }
 
-    void batch(String database, String sql) throws SQLException {
+    /** @param lines a statement with one parameter, and the value of each entry */
+    void batch(String database, List<String> lines) throws SQLException {
         try (Connection connection = sources.get(database).getConnection();
-                PreparedStatement statement = connection.prepareStatement(sql)) {
-            statement.addBatch();
+                PreparedStatement statement = connection.prepareStatement(lines.get(0))) {
+            for (String value : lines.subList(1, lines.size())) {
+                statement.setString(1, value);
+                statement.addBatch();
+            }
             statement.executeBatch();
         }
     }
@@ -121,7 +126,7 @@ public final class Databases {
 
     private static void execute(Connection connection, String sql) throws SQLException {
         try (PreparedStatement statement = connection.prepareStatement(sql)) {
-            statement.executeUpdate();
+            statement.execute();
         }
     }
 

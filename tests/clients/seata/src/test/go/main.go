@@ -112,8 +112,6 @@ func (a *application) run(command []json.RawMessage) (xid string, err error) {
 	switch string(command[0]) {
 	case `"ready"`:
 		return "", nil
-	case `"openResources"`:
-		return "", a.openResources()
 	case `"transactional"`:
 		configuration := &tm.GtxConfig{Name: "conformance", Timeout: 5 * time.Minute}
 		err = tm.WithGlobalTx(context.Background(), configuration, func(ctx context.Context) error {
@@ -138,6 +136,9 @@ func main() {
 	os.Stdout = os.Stderr
 	client.InitPath(os.Args[1])
 	app := &application{dataSourceName: os.Args[2]}
+	if err := app.openResources(); err != nil {
+		log.Fatal(err)
+	}
 	for lines := bufio.NewScanner(os.Stdin); lines.Scan(); {
 		var next request
 		if err := json.Unmarshal(lines.Bytes(), &next); err != nil {

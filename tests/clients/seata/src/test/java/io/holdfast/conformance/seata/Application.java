@@ -79,12 +79,6 @@ final class Application implements AutoCloseable {
                 + classPath(ClientVersion.SELECTED, Stream.of(Libraries.jarOf(org.mariadb.jdbc.Driver.class)));
     }
 
-    /** Makes the Go driver open its database and create its action. */
-    Application openResources() {
-        call("openResources");
-        return this;
-    }
-
     String begin() {
         return begin(TRANSACTION_TIMEOUT_MILLIS);
     }

@@ -2,11 +2,10 @@ package io.holdfast.conformance.seata;
 
 import static io.holdfast.conformance.seata.Eventually.eventually;
 
-import java.io.IOException;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /** One server, a database server and their applications. Tests share them, because a process takes seconds to start. */
 final class Deployment {
@@ -18,19 +17,13 @@ final class Deployment {
     final Database billing;
 
     final Dialect dialect;
-    private @Nullable Application shop;
+    private final Map<String, Application> applications = new HashMap<>();
 
     private Deployment(Dialect dialect) throws Exception {
         this.dialect = dialect;
-        server = launchServer();
+        server = Server.launch();
         orders = dialect.database("orders");
         billing = dialect.database("billing");
-    }
-
-    static Server launchServer() throws IOException {
-        return Server.launch(
-                "seata.acceptedRisks: [at-mode, tcc-mode, saga-actions, legacy-xa, xa-prepare-on-close, xa-running-rollbacks, xa-mysql-urls,"
-                        + " legacy-postgres, locking-reads, state-machines, legacy-state-machines, shared-expressions, state-machine-timeouts, unlisted-aliases, table-aliases]");
     }
 
     static Deployment on(Dialect dialect) throws Exception {
@@ -43,15 +36,38 @@ final class Deployment {
         return deployment;
     }
 
-    /** The shared application, with AT data sources and all actions that its version supports. */
+    /** The shared application with AT data sources and all actions that its version supports. */
     Application shop() throws Exception {
-        if (shop == null) {
-            shop = start("shop", "driver.mode=at",
-                    "driver.actions=Stock,Payment" + (ClientVersion.SELECTED.isAtLeast("1.5") ? ",Receipt" : "")
-                            + (ClientVersion.SELECTED.isAtLeast("2.6") ? ",Booking" : ""));
+        return shared("shop", "driver.mode=at",
+                "driver.actions=Stock,Payment" + (ClientVersion.SELECTED.isAtLeast("1.5") ? ",Receipt" : "")
+                        + (ClientVersion.SELECTED.isAtLeast("2.6") ? ",Booking" : ""));
+    }
+
+    /** The shared application with XA data sources and a TCC action. */
+    Application bank() throws Exception {
+        return shared("bank", "driver.mode=xa", "driver.actions=Stock");
+    }
+
+    /** The shared application with a state machine engine, which registers each state as a branch. */
+    Application agency() throws Exception {
+        return shared("agency", stateMachines(300_000, true));
+    }
+
+    /** The properties of an application with a state machine engine. */
+    static String[] stateMachines(int timeoutMillis, boolean registersBranches) {
+        return new String[]{"driver.machines=" + Workspace.DRIVER.toUri() + "*.json",
+                "driver.machineTimeoutMillis=" + timeoutMillis,
+                "client.rm.sagaBranchRegisterEnable=" + registersBranches};
+    }
+
+    private Application shared(String name, String... properties) throws Exception {
+        Application application = applications.get(name);
+        if (application == null) {
+            application = start(name, properties);
+            applications.put(name, application);
         }
         server.awaitReady();
-        return shop;
+        return application;
     }
 
     /** Starts an application that the caller closes. */

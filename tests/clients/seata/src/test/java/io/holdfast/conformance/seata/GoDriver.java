@@ -24,7 +24,7 @@ final class GoDriver {
     private GoDriver() {
     }
 
-    static void build() throws Exception {
+    private static void build() throws Exception {
         Components.require("install Go 1.27 or newer", "go");
         Path log = Workspace.newLog("go");
         Process go = Workspace
@@ -35,6 +35,7 @@ final class GoDriver {
     }
 
     static Application start(String name, Server server) throws Exception {
+        build();
         Path configuration = Files.writeString(Workspace.BUILD.resolve(name + ".yml"),
                 CONFIGURATION.formatted(name, server.address()));
         URI orders = URI.create(Dialect.MARIADB.database("orders").url().substring("jdbc:".length()));

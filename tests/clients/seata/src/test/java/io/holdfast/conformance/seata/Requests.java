@@ -67,52 +67,12 @@ final class Requests {
         return body(15, xid, "");
     }
 
-    static byte[] lockQuery(String xid, String resource, String lockKey) {
-        return body(21, xid, AT, resource, new LongText(lockKey), new LongText(""));
-    }
-
     static byte[] branch(String xid, byte type, String resource, String lockKey) {
         return body(11, xid, type, resource, new LongText(lockKey), new LongText(""));
     }
 
-    static byte[] actionWithContext(String xid, String name, String context) {
-        return body(11, xid, TCC, name, new LongText(""), new LongText(context));
-    }
-
-    static byte[] action(String xid, String name, String rollbackMethod) {
-        return body(11, xid, TCC, name, new LongText(""),
-                new LongText(
-                        "{\"actionContext\":{\"useTCCFence\":true,\"sys::rollback\":\"" + rollbackMethod + "\"}}"));
-    }
-
-    static byte[] context(Received.Call call, String context) {
-        return context(call.xid(), call.branchId(), context);
-    }
-
-    static byte[] context(String xid, long branchId, String context) {
-        return body(13, xid, branchId, (byte) 1, "", new LongText(context), AT);
-    }
-
-    static byte[] branchFailure(String xid, long branchId) {
-        return body(13, xid, branchId, (byte) 3, "", new LongText(""), AT);
-    }
-
-    static byte[] vetoInPhaseTwo(String xid) {
-        return body(13, xid, Long.MIN_VALUE, (byte) 10, "", new LongText(""), AT);
-    }
-
-    /** The request of an agent without a transaction manager. */
-    static byte[] atWrite(String server, String database, String table) {
-        return atTables("AT_WRITE", server, database, table);
-    }
-
-    static byte[] atTables(String use, String server, String database, String table) {
-        return body(13, "", Long.MIN_VALUE + 1, (byte) 2, "",
-                new LongText("holdfast-at-tables\n" + use + "\n" + server + "\n" + database + "\n" + table), AT);
-    }
-
-    static byte[] readOnly(String xid, long branchId) {
-        return body(13, xid, branchId, (byte) 13, "", new LongText(""), XA);
+    static byte[] branchReport(String xid, long branchId, int status) {
+        return body(13, xid, branchId, (byte) status, "", new LongText(""), AT);
     }
 
     /** The response if the database does not know an XA branch. */

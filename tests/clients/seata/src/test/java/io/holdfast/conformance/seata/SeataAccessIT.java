@@ -2,6 +2,7 @@ package io.holdfast.conformance.seata;
 
 import static io.holdfast.conformance.seata.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.net.Inet4Address;
@@ -17,6 +18,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Limits on a port that has no authentication. Weakness 13. */
 @Tag("nightly")
@@ -99,77 +102,38 @@ class SeataAccessIT {
         }
     }
 
-    @Test
-    void xaNeedsTheRiskOfItsClientVersion() throws Exception {
-        try (Server accepting = Server.launch("seata.acceptedRisks: [at-mode, tcc-mode, saga-actions, xa-drivers]")
-                .awaitReady()) {
-            assertThat(admitsXa(server, "2.3.0")).isFalse();
-            assertThat(admitsXa(accepting, "2.3.0")).isTrue();
-            try (RawClient client = new RawClient(accepting).register(RawClient.REQUEST, "2.3.0", "bank")) {
-                assertThat(client.call(Requests.branch(client.begin(), Requests.XA, "jdbc:mysql://db.invalid/bank", ""))
-                        .isSuccess()).isFalse();
-            }
-            assertThat(admitsXa(accepting, "2.2.0")).isFalse();
-            assertThat(admitsXa(accepting, "2.4.0")).isFalse();
-        }
-    }
-
-    @Test
-    void clientThatCannotRollBackThroughMariaDbsDriverIsRefused() throws Exception {
-        try (Server strict = Server.launch("{}").awaitReady();
-                RawClient old = new RawClient(strict).register(RawClient.REQUEST, "1.6.1", "bank");
-                RawClient newer = new RawClient(strict).register(RawClient.REQUEST, "1.7.0", "bank")) {
-            String url = "jdbc:mariadb://db.invalid/bank";
-
-            assertThat(old.call(Requests.branch(old.begin(), Requests.AT, url, "account:1")).error())
-                    .contains("legacy-mariadb");
-            assertThat(newer.call(Requests.branch(newer.begin(), Requests.AT, url, "account:2")).isSuccess()).isTrue();
-            assertThat(old.call(Requests.branch(old.begin(), Requests.AT, "jdbc:mysql://db.invalid/bank", "account:3"))
-                    .isSuccess()).isTrue();
-        }
-    }
-
-    private static boolean admitsXa(Server target, String version) throws Exception {
-        try (RawClient client = new RawClient(target).register(RawClient.REQUEST, version, "bank")) {
-            return client.call(Requests.branch(client.begin(), Requests.XA, "jdbc:postgresql://db.invalid/bank", ""))
-                    .isSuccess();
-        }
-    }
-
-    @Test
-    void secondDataSourceWithTheSameUrlIsRefusedButARepeatedListIsNot() throws Exception {
-        String url = "jdbc:postgresql://db.invalid/bank";
-        try (Server strict = Server.launch("{}").awaitReady();
-                RawClient client = RawClient.java(strict, "bank").offer(url).offer(url + ",fee")) {
-            String xid = client.begin(Requests.AT, url, "account:1");
-
-            assertThat(client.offer(url).call(Requests.branch(xid, Requests.AT, url, "account:2")).isSuccess())
-                    .isFalse();
-        }
-    }
-
-    @Test
-    void clientThatCommitsAfterAnXaRollbackIsRefusedOnMariaDb() throws Exception {
-        try (Server accepting = Server
-                .launch("seata.acceptedRisks: [at-mode, tcc-mode, saga-actions, xa-prepare-on-close]").awaitReady()) {
-            for (String version : List.of("2.5.0", "2.6.0")) {
-                try (RawClient client = new RawClient(accepting).register(RawClient.REQUEST, version, "bank")) {
-                    assertThat(client
-                            .call(Requests.branch(client.begin(), Requests.XA, "jdbc:mariadb://db.invalid/bank", ""))
-                            .isSuccess()).isEqualTo(version.equals("2.5.0"));
-                }
-                assertThat(admitsXa(accepting, version)).isTrue();
+    @ParameterizedTest
+    @ValueSource(strings = {"1.4.2", "1.6.1", "2.0.0", "2.3.0", "2.6.0"})
+    void everyVersionMayCombineAllModesOnEveryDatabase(String version) throws Exception {
+        try (RawClient client = new RawClient(server).register(RawClient.REQUEST, version, "bank")) {
+            String xid = client.begin(Requests.TCC, "stock", "");
+            for (String scheme : List.of("mysql", "mariadb", "postgresql")) {
+                String url = "jdbc:" + scheme + "://db.invalid/bank";
+                assertThat(client.call(Requests.branch(xid, Requests.AT, url, "account:" + version)).isSuccess())
+                        .as("AT on %s", scheme).isTrue();
+                assertThat(client.call(Requests.branch(xid, Requests.XA, url, "")).isSuccess()).as("XA on %s", scheme)
+                        .isTrue();
             }
         }
     }
 
     @Test
-    void statementWithAmbiguousKeysIsRefused() throws Exception {
-        String url = "jdbc:mysql://db.invalid/bank";
-        try (Server strict = Server.launch("{}").awaitReady(); RawClient client = RawClient.java(strict, "bank")) {
-            String xid = client.begin(Requests.AT, url, "pair:1_a_b,2_a_b;pair:1_a_b,3_a,3_a");
+    void requireAgentRefusesOnlyJavaClientsWithoutIt() throws Exception {
+        Dialect dialect = Dialect.selected().findFirst().orElseThrow();
+        Account account = dialect.database("orders").newAccount();
+        try (Server strict = Server.launch("seata.requireAgent: true");
+                Application plain = new Application(ClientVersion.SELECTED, "plain", dialect, List.of(strict),
+                        "driver.mode=at");
+                Application repaired = new Application(ClientVersion.SELECTED, "repaired", dialect, List.of(strict),
+                        "driver.mode=at", Application.WITH_AGENT);
+                RawClient go = RawClient.go(strict, "go").offer("stock")) {
+            assertThatThrownBy(plain::begin).hasMessageContaining("requireAgent");
+            String xid = repaired.begin(account.add(1));
+            assertThatThrownBy(() -> plain.join(xid, account.add(10))).hasMessageContaining("requireAgent");
 
-            assertThat(client.call(Requests.branch(xid, Requests.AT, url, "pair:4_a_b,4_a_b")).isSuccess()).isFalse();
+            assertThat(repaired.commit(xid)).isEqualTo("Committed");
+            assertThat(account.balance()).isEqualTo(101);
+            assertThat(go.begin(Requests.TCC, "stock", "")).isNotEmpty();
         }
     }
 }

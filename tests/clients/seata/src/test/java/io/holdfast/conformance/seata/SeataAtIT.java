@@ -104,8 +104,7 @@ class SeataAtIT {
         assertThat(shop.rollback(xid)).isEqualTo("RollbackFailed");
         assertThatThrownBy(() -> shop.transactional(account.add(1))).hasMessageContaining("Lock");
         assertThat(account.balance()).isEqualTo(1_105);
-        assertThat(deployment.server.get("transactions?needsAttention=true")
-                .findValuesAsText("gid")).contains(xid);
+        assertThat(deployment.server.needingAttention()).contains(xid);
         return xid;
     }
 
@@ -123,15 +122,15 @@ class SeataAtIT {
     }
 
     @Test
-    void commitAfterACaughtFailureOfALocalCommitIsFlagged() throws Exception {
+    void anotherApplicationWithTheSameUrlRollsBackTheBranchOfOneThatIsGone() throws Exception {
         String xid = shop.begin();
-        assertThatThrownBy(() -> shop.join(xid, Step.of("atUnacknowledged", deployment.orders, account.update(5))))
-                .hasMessageContaining("acknowledgement");
-        String branchId = deployment.server.get("transactions/" + xid).findPath("branchId").asText();
+        try (Application retired = deployment.start("retired", "driver.mode=at")) {
+            retired.join(xid, account.add(5));
+        }
 
-        assertThat(shop.commit(xid)).isEqualTo("Committed");
+        shop.rollback(xid);
 
-        eventually(() -> assertThat(deployment.server.get("transactions/" + xid + ":late:" + branchId).toString())
-                .contains("in effect twice"));
+        eventually(() -> assertThat(shop.status(xid)).isEqualTo("Rollbacked"));
+        assertThat(account.balance()).isEqualTo(100);
     }
 }

@@ -41,13 +41,12 @@ class SeataBenchmark {
     @Test
     void compare() throws Exception {
         try (BaselineServer seata = new BaselineServer();
-                Server holdfast = Server.launch(
-                        "seata.acceptedRisks: [at-mode, tcc-mode, saga-actions, unfenced-confirms, retried-actions]");
+                Server holdfast = Server.launch();
                 Application ofSeata = client(seata);
                 Application ofHoldfast = client(holdfast);
-                Application verified = client(holdfast, Application.WITH_AGENT)) {
+                Application withAgent = client(holdfast, Application.WITH_AGENT)) {
             List<Side> sides = List.of(new Side("Seata", ofSeata), new Side("Holdfast", ofHoldfast),
-                    new Side("Holdfast, with the agent", verified));
+                    new Side("Holdfast, with the agent", withAgent));
             warmUp(sides, WARM_UP_SECONDS, tcc(64));
             for (int writers : List.of(1, 16, 64, 256)) {
                 measure("TCC, " + writers, sides, tcc(writers));

@@ -3,7 +3,6 @@ package io.holdfast.conformance.seata;
 import static io.holdfast.conformance.seata.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -133,56 +132,15 @@ class SeataClusterIT {
     }
 
     @Test
-    void stateMachineIsRecoveredOnlyWhileEveryNodeCouldHaveReceivedItsReport() throws Exception {
-        Server leader = leader();
-        try (RawClient client = RawClient.java(leader, "agency").offer("agency#default_tx_group")) {
-            client.call(Requests.beginStateMachine(1_000));
-            client.complete(client.nextCall());
-
+    void stateMachineIsRecoveredWhileANodeIsDown() throws Exception {
+        try (RawClient client = RawClient.java(leader(), "agency").offer("agency#default_tx_group")) {
             followers().getFirst().kill();
+
             String xid = client.call(Requests.beginStateMachine(1_000)).xid();
 
-            eventually(() -> assertThat(leader.get("transactions/" + xid).toString())
-                    .contains("may have succeeded without a report"));
-        }
-    }
-
-    @Test
-    void requestsThatFailDuringAnOutageAreReviewedAfterIt() throws Exception {
-        Server isolated = leader();
-        List<Server> followers = followers();
-        String xid;
-        String atXid;
-        String vetoedXid;
-        try (RawClient client = RawClient.java(isolated, "interrupted")) {
-            xid = client.begin(Requests.TCC, "stock", "");
-            atXid = client.begin();
-            vetoedXid = client.begin();
-            long branchId = isolated.get("transactions/" + xid).at("/branches/0/branchId").asLong();
-            for (Server follower : followers) {
-                follower.kill();
-            }
-            int registration = client.send(Requests.branch(xid, Requests.TCC, "wallet", ""));
-            int write = client.send(Requests.branch(atXid, Requests.AT, "jdbc:mysql://db.invalid/shop", "outage:1"));
-            int veto = client.send(Requests.branchFailure(vetoedXid, Long.MIN_VALUE));
-            assertThat(client.call(Requests.context(xid, branchId, "{}")).isSuccess()).isFalse();
-            assertThat(client.response(write).isSuccess()).isFalse();
-            assertThat(client.response(veto).isSuccess()).isFalse();
-            assertThat(client.response(registration).isSuccess()).isFalse();
-        }
-        // With one follower, only the node whose log has the registration can be elected.
-        followers.getFirst().revive();
-        eventually(() -> assertThat(isolated.get("transactions?parent=" + xid).toString()).contains("LOST_REPORT"));
-
-        eventually(
-                () -> assertThat(isolated.get("transactions?parent=" + atXid).toString()).contains("REFUSED_BRANCH"));
-        eventually(() -> assertThat(isolated.get("transactions?parent=" + vetoedXid).toString())
-                .contains(vetoedXid + ":late:refused"));
-        assumeTrue(isolated.get("transactions/" + xid).path("branches").size() == 2, "the leader had already resigned");
-        try (RawClient client = RawClient.java(isolated, "interrupted")) {
-            client.send(Requests.commit(xid));
-            eventually(() -> assertThat(isolated.get("transactions?parent=" + xid).toString())
-                    .contains("CONFIRM_WITHOUT_TRY"));
+            Received.Call recovery = client.nextCall();
+            client.complete(recovery);
+            assertThat(recovery.xid()).isEqualTo(xid);
         }
     }
 

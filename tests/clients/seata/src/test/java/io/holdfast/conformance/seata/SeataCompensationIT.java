@@ -5,13 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Branches with {@code @CompensationBusinessAction}. */
 @Tag("nightly")
@@ -48,17 +45,11 @@ class SeataCompensationIT {
                 "release flight"));
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void compensationThatMayHaveOvertakenItsActionIsFlagged(boolean isByOperator) throws Exception {
-        String xid = shop.join(shop.begin(isByOperator ? 300_000 : 5_000), trip.booking("flight"));
-        String branchId = deployment.server.get("transactions/" + xid).findPath("branchId").asText();
-        if (isByOperator) {
-            assertThat(deployment.server.post("transactions/" + xid + "/operator/cancel", Map.of("reason", "stuck")))
-                    .isEqualTo(200);
-        }
+    @Test
+    void timeoutCompensates() throws Exception {
+        String xid = shop.join(shop.begin(5_000), trip.booking("flight"));
 
-        eventually(() -> assertThat(deployment.server.get("transactions/" + xid + ":late:" + branchId).toString())
-                .contains("before the end of its action"));
+        eventually(() -> assertThat(shop.status(xid)).isEqualTo("TimeoutRollbacked"));
+        assertThat(trip.effects()).containsExactly("book flight", "release flight");
     }
 }

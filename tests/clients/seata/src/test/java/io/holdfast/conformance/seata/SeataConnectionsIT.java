@@ -26,7 +26,7 @@ class SeataConnectionsIT {
 
     @BeforeAll
     static void start() throws Exception {
-        server = Server.launchForGo();
+        server = Server.launch();
     }
 
     @BeforeEach
@@ -206,25 +206,6 @@ class SeataConnectionsIT {
 
             eventually(Duration.ofSeconds(25), () -> assertThat(server.get("transactions/" + xid).toString())
                     .contains("is connected for the application billing"));
-        }
-    }
-
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void contextThatMissesTheCancelIsKeptForAnOperator(boolean hasEnded) throws Exception {
-        try (RawClient client = RawClient.java(server, "late" + hasEnded)) {
-            int rollback = client.send(Requests.rollback(client.begin(Requests.TCC, "stock", "")));
-            Received.Call cancel = client.nextCall();
-            if (hasEnded) {
-                client.complete(cancel);
-                client.response(rollback);
-            }
-
-            client.call(Requests.context(cancel, "reservation 7"));
-
-            String incident = "transactions/" + cancel.xid() + ":late:" + cancel.branchId();
-            eventually(() -> assertThat(server.get(incident).toString()).contains("its reservation may remain"));
-            assertThat(server.get(incident + "/branches/LATE_CONTEXT/payload").toString()).contains("reservation 7");
         }
     }
 }

@@ -10,29 +10,25 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** AT and TCC with an unmodified seata-go. */
+/** AT and TCC with an unmodified seata-go. Its version 1.1 has only a stub for XA, which registers no branch. */
 @Tag("nightly")
 class SeataGoIT {
 
-    private static Server server;
     private static Database orders;
     private static Application go;
     private static Application java;
 
     @BeforeAll
     static void start() throws Exception {
-        GoDriver.build();
-        server = Server.launchForGo();
-        orders = Dialect.MARIADB.database("orders");
-        go = GoDriver.start("go-shop", server).openResources();
-        java = new Application(ClientVersion.SELECTED, "java-shop", Dialect.MARIADB, List.of(server), "driver.mode=at");
+        Deployment deployment = Deployment.on(Dialect.MARIADB);
+        orders = deployment.orders;
+        go = GoDriver.start("go-shop", deployment.server);
+        java = deployment.shop();
     }
 
     @AfterAll
     static void stop() {
         go.close();
-        java.close();
-        server.close();
     }
 
     @Test
@@ -73,14 +69,5 @@ class SeataGoIT {
         go.transactional(ofJava.add(100));
         java.transactional(ofGo.add(100));
         assertThat(List.of(ofJava.balance(), ofGo.balance())).containsOnly(201);
-    }
-
-    @Test
-    void serverRefusesTheClientByDefault() throws Exception {
-        try (Server strict = Server.launch("{}"); Application refused = GoDriver.start("refused", strict)) {
-            assertThatThrownBy(refused::transactional).hasMessageContaining("Begin");
-            assertThatThrownBy(refused::openResources).hasMessageContaining("timeout");
-            assertThat(strict.output()).containsOnlyOnce("seata.acceptedRisks");
-        }
     }
 }

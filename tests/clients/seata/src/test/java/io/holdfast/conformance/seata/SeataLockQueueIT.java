@@ -28,9 +28,7 @@ class SeataLockQueueIT {
 
     @BeforeAll
     static void start() throws Exception {
-        server = Server
-                .launch("seata:\n  acceptedRisks: [at-mode, tcc-mode, saga-actions, batch-retries, ignored-conflicts]\n  lockWaitMillis: 2000\n  resourceAliases:\n  - "
-                        + DATABASE + " " + PROXY + "\n")
+        server = Server.launch("seata:\n  lockWaitMillis: 2000\n  resourceAliases:\n  - " + DATABASE + " " + PROXY)
                 .awaitReady();
     }
 
@@ -85,9 +83,7 @@ class SeataLockQueueIT {
 
     // Weakness 9
     @ParameterizedTest
-    @ValueSource(strings = {PROXY, "jdbc:mysql://unlisted.invalid/shop", "jdbc:mariadb://db.invalid/shop",
-            "jdbc:mysql://db.invalid/other",
-            "app:secret@tcp(db.invalid:3306)/shop"})
+    @ValueSource(strings = {PROXY, "jdbc:mariadb://db.invalid/shop", "app:secret@tcp(db.invalid:3306)/shop"})
     void namesOfOneDatabaseShareTheirLocks(String otherName) throws Exception {
         client.begin(Requests.AT, DATABASE, row);
 
@@ -96,21 +92,20 @@ class SeataLockQueueIT {
                 .isEqualTo(Received.LOCK_CONFLICT);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"jdbc:mysql://unlisted.invalid/shop", "jdbc:mysql://db.invalid:3307/shop",
+            "jdbc:mysql://db.invalid/other", "jdbc:postgresql://db.invalid/shop"})
+    void otherDatabasesHaveTheirOwnLocks(String other) throws Exception {
+        client.begin(Requests.AT, DATABASE, row);
+
+        assertThat(client.response(request(client.begin(), other, row)).isSuccess()).isTrue();
+    }
+
     @Test
     void spellingsOfOneRowShareTheirLock() throws Exception {
         client.begin(Requests.AT, DATABASE, row + "_2027-01-02T10:00");
 
         assertThat(client.response(request(client.begin(), DATABASE, row + "_2027-01-02 18:00:00.0")).failure())
                 .isEqualTo(Received.LOCK_CONFLICT);
-    }
-
-    @Test
-    void fenceRowCannotBePartOfAnAtBranch() throws Exception {
-        String xid = client.begin();
-
-        for (String key : new String[]{xid + "_132457842198617409", "132457842198617409_" + xid}) {
-            assertThat(client.response(request(xid, DATABASE, "tcc_fence_log:" + key)).isSuccess()).isFalse();
-        }
-        assertThat(client.response(request(xid, DATABASE, "audit:" + xid + "_1")).isSuccess()).isTrue();
     }
 }

@@ -16,7 +16,7 @@ class SeataRestoreIT {
 
     @Test
     void everyRestoreSuspendsRequestsAndCallsUntilItIsSettled() throws Exception {
-        try (Server server = Server.launch("{}").awaitReady()) {
+        try (Server server = Server.launch().awaitReady()) {
             String undecided;
             String cancelled;
             try (RawClient client = RawClient.java(server, "bank")) {
@@ -75,7 +75,7 @@ class SeataRestoreIT {
 
     @Test
     void transactionWithoutABranchIsAnIncident() throws Exception {
-        try (Server server = Server.launch("{}").awaitReady()) {
+        try (Server server = Server.launch().awaitReady()) {
             String xid;
             try (RawClient client = RawClient.java(server, "bank")) {
                 xid = client.call(Requests.begin()).xid();
@@ -93,7 +93,7 @@ class SeataRestoreIT {
 
     @Test
     void restoreSuspendsAlthoughItsLogIsReplaced() throws Exception {
-        try (Server server = Server.launch("{}").awaitReady()) {
+        try (Server server = Server.launch().awaitReady()) {
             for (int restore = 1; restore <= 2; restore++) {
                 server.restartFromBackupAndOldLog();
                 assertSuspended(server);
@@ -114,7 +114,7 @@ class SeataRestoreIT {
 
     @Test
     void copiedDataDirectoryIsRefused() throws Exception {
-        try (Server server = Server.launch("{}").awaitReady()) {
+        try (Server server = Server.launch().awaitReady()) {
             assertThat(server.restartFromCopy()).isOne();
             assertThat(server.output()).contains("is a copy");
         }
@@ -122,7 +122,7 @@ class SeataRestoreIT {
 
     @Test
     void decisionOnALostTransactionIsAnIncident() throws Exception {
-        try (Server server = Server.launch("{}").awaitReady(); RawClient client = RawClient.java(server, "bank")) {
+        try (Server server = Server.launch().awaitReady(); RawClient client = RawClient.java(server, "bank")) {
             client.call(Requests.rollback("127.0.0.1:8091:1"));
             client.call(Requests.commit("127.0.0.1:8091:2"));
 

@@ -97,8 +97,6 @@ class SeataRowLocksIT {
         String xid = shop.begin(account.add(5));
 
         assertThatThrownBy(() -> shop.lockedBalance(account)).hasMessageContaining("Lock");
-        assertThat(deployment.server.get("transactions?parent=usage-shop-locks").findValuesAsText("name"))
-                .contains("REFUSED_QUERY");
         shop.commit(xid);
 
         assertThat(shop.lockedBalance(account)).isEqualTo(105);
@@ -119,6 +117,40 @@ class SeataRowLocksIT {
         assertThat(List.of(account.balance(), otherKey.balance(), otherDatabase.balance())).containsExactly(110, 102,
                 103);
         assertThat(orders.column("select balance from voucher where id = '" + account.id() + "'")).containsExactly("4");
+    }
+
+    @Test
+    void tableQualifiedWithTheDefaultSchemaSharesItsLocks() throws Exception {
+        Account other = orders.newAccount();
+        String qualified = (dialect.hasInnoDb() ? orders.name() : "public") + ".account";
+        String xid = shop.begin(account.add(1), Step.at(orders, other.update(1).replace("account", qualified)));
+
+        assertRefused(Step.at(orders, account.update(10).replace("account", qualified)));
+        assertRefused(other.add(10));
+
+        assertThat(shop.rollback(xid)).isEqualTo("Rollbacked");
+        assertThat(List.of(account.balance(), other.balance())).containsOnly(100);
+    }
+
+    // Weakness 9
+    @Test
+    void aliasesOfADatabaseShareTheirLocks() throws Exception {
+        String url = dialect.driverUrl();
+        String alias = url.replace("127.0.0.1", "localhost");
+        String names = (url + " " + alias).replace("DATABASE", orders.name()).replaceAll("\\?\\S*", "");
+        try (Server server = Server.launch("seata.resourceAliases: ['" + names + "']");
+                Application first = new Application(ClientVersion.SELECTED, "first", dialect, List.of(server),
+                        "driver.mode=at");
+                Application second = new Application(ClientVersion.SELECTED, "second", dialect, List.of(server),
+                        "driver.mode=at", "driver.url=" + alias)) {
+            String xid = first.begin(account.add(1));
+
+            assertThatThrownBy(() -> second.transactional(account.add(10))).hasMessageContaining("Lock");
+
+            first.rollback(xid);
+            second.transactional(account.add(20));
+        }
+        assertThat(account.balance()).isEqualTo(120);
     }
 
     // Scenario 19; weakness 7
@@ -157,31 +189,65 @@ class SeataRowLocksIT {
     }
 
     @Test
-    void batchThatMeetsAConflictFailsInsteadOfBeingRepeatedEmpty() throws Exception {
-        String holder = shop.begin(account.add(1));
-        CompletableFuture<String> batch = CompletableFuture.supplyAsync(
-                () -> shop.transactional(Step.of("atBatch", orders, account.update(10))));
-        eventually(
-                () -> assertThat(batch.isDone() || deployment.server.get("locks").path("waitingRequests").asInt() > 0)
-                        .isTrue());
+    void autoCommitWriteSucceedsByItsRetryAfterTheHolderRollsBack() throws Exception {
+        waitBehindARollback(account.add(10)).join();
 
-        shop.rollback(holder);
+        assertThat(account.balance()).isEqualTo(110);
+    }
 
-        assertThatThrownBy(batch::join).hasMessageContaining("batch-retries");
-        eventually(() -> assertThat(account.balance()).isEqualTo(100));
+    // The client releases the database lock of a refused locking read, so the holder can roll back.
+    @Test
+    void localTransactionWithALockingReadSucceedsByItsRetryAfterTheHolderRollsBack() throws Exception {
+        waitBehindARollback(Step.of("atTransaction", orders, account.select() + " for update", account.update(10)))
+                .join();
+
+        assertThat(account.balance()).isEqualTo(110);
+    }
+
+    // A write keeps its database lock, which the holder needs, until its local transaction ends.
+    @Test
+    void localTransactionThatBlocksARollbackFailsAndCanBeRepeated() throws Exception {
+        Step write = Step.of("atTransaction", orders, account.update(10));
+
+        assertThatThrownBy(waitBehindARollback(write)::join).hasMessageContaining("Lock");
+
+        shop.transactional(write);
+        assertThat(account.balance()).isEqualTo(110);
     }
 
     @Test
-    void commitFailsAfterAnIgnoredLockConflict() throws Exception {
-        Account debited = orders.newAccount();
+    void batchThatMeetsAConflictFailsInsteadOfBeingRepeatedEmpty() throws Exception {
+        Account other = orders.newAccount();
+        Step batch = Step.of("atBatch", orders, "update account set balance = balance + 10 where id = ?", account.id(),
+                other.id());
+
+        assertThatThrownBy(waitBehindARollback(batch)::join).hasMessageContaining("Lock");
+
+        shop.transactional(batch);
+        assertThat(List.of(account.balance(), other.balance())).containsOnly(110);
+    }
+
+    /** Runs a step in a transaction of its own, and rolls back the holder of the account while that step waits. */
+    private CompletableFuture<String> waitBehindARollback(Step step) {
         String holder = shop.begin(account.add(1));
-        String xid = shop.begin(debited.add(-10));
+        CompletableFuture<String> waiter = CompletableFuture.supplyAsync(() -> shop.transactional(step));
+        eventually(() -> assertThat(deployment.server.waitingLockRequests()).isPositive());
+        shop.rollback(holder);
+        eventually(() -> assertThat(shop.status(holder)).isEqualTo("Rollbacked"));
+        return waiter;
+    }
+
+    @Test
+    void transactionCommitsItsOtherWritesAfterACaughtLockConflict() throws Exception {
+        Account other = orders.newAccount();
+        String holder = shop.begin(account.add(1));
+        String xid = shop.begin(other.add(5));
         assertThatThrownBy(() -> shop.join(xid, Step.of("atTransaction", orders, account.update(10))))
                 .hasMessageContaining("Lock");
-        shop.commit(holder);
 
-        assertThatThrownBy(() -> shop.commit(xid)).isInstanceOf(ClientException.class);
-        eventually(() -> assertThat(debited.balance()).isEqualTo(100));
+        assertThat(List.of(shop.commit(holder), shop.commit(xid))).containsOnly("Committed");
+
+        assertThat(List.of(account.balance(), other.balance())).containsExactly(101, 105);
     }
 
     // Scenario 21

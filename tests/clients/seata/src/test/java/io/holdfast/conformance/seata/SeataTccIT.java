@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -45,6 +46,17 @@ class SeataTccIT {
         shop.transactional(order.action("receipt"));
 
         assertThat(order.effects()).containsExactly("try receipt", "confirm receipt R-7");
+    }
+
+    @Test
+    void orderWithTwoBranchesOfOneActionLeavesNothingUnfinished() throws Exception {
+        int before = deployment.server.unfinished();
+        Order secondLine = deployment.orders.newOrder();
+
+        shop.transactional(order.action("stock"), secondLine.action("stock"));
+
+        assertThat(List.of(order.effects(), secondLine.effects())).containsOnly(List.of("try stock", "confirm stock"));
+        eventually(() -> assertThat(deployment.server.unfinished()).isLessThanOrEqualTo(before));
     }
 
     // Scenario 2

@@ -3,13 +3,11 @@ package io.holdfast.conformance.seata;
 import static io.holdfast.conformance.seata.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.time.Duration;
-import java.util.EnumMap;
 import java.util.List;
-import java.util.Map;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -21,8 +19,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 @MethodSource(Dialect.SELECTED)
 class SeataXaIT {
 
-    private static final Map<Dialect, Application> BANKS = new EnumMap<>(Dialect.class);
-
     private final Dialect dialect;
     private final Deployment deployment;
     private final Application bank;
@@ -32,16 +28,9 @@ class SeataXaIT {
     SeataXaIT(Dialect dialect) throws Exception {
         this.dialect = dialect;
         deployment = Deployment.on(dialect);
-        Application running = BANKS.get(dialect);
-        bank = running == null ? deployment.start("bank", "driver.mode=xa") : running;
-        BANKS.put(dialect, bank);
+        bank = deployment.bank();
         payer = deployment.orders.newAccount();
         payee = deployment.billing.newAccount();
-    }
-
-    @AfterAll
-    static void stopBanks() {
-        BANKS.values().forEach(Application::close);
     }
 
     private String preparedTransfer() throws Exception {
@@ -69,8 +58,6 @@ class SeataXaIT {
         String xid = preparedTransfer();
 
         assertThat(bank.rollback(xid)).isEqualTo("Rollbacked");
-        assertThat(deployment.server.output().contains(xid + ":late:"))
-                .isEqualTo(dialect.hasInnoDb() && !ClientVersion.SELECTED.isAtLeast("1.5"));
 
         assertEndedWith(100, 100);
     }
@@ -101,77 +88,60 @@ class SeataXaIT {
     }
 
     @Test
-    void branchThatPostgresqlHasDiscardedIsFlaggedAlthoughItsCommitWasRepeated() throws Exception {
-        assumeTrue(dialect == Dialect.POSTGRESQL && ClientVersion.SELECTED.isAtLeast("1.5"));
-        String xid = bank.begin();
-        try (Application branch = deployment.start("careless", "driver.mode=xa")) {
-            branch.join(xid, Step.of("xaAfterCaughtError", deployment.orders, payer.update(-30)));
-        }
-        bank.join(xid, payee.addWithXa(30));
-        // A connection that is lost during the first call leaves open whether it has committed.
-        try (RawClient lost = RawClient.java(deployment.server, "careless").offer(resourceOfFirstBranch(xid))) {
-            lost.send(Requests.commit(xid));
-            lost.nextCall();
-        }
+    void branchThatPostgresqlHasDiscardedFlagsItsTransaction() throws Exception {
+        assumeTrue(dialect == Dialect.POSTGRESQL, "only PostgreSQL discards a transaction after an error");
+        assumeTrue(ClientVersion.SELECTED.isAtLeast("1.5"), "older clients do not report a missing branch");
+        String xid = bank.begin(payee.addWithXa(30),
+                Step.of("xaAfterCaughtError", deployment.orders, payer.update(-30)));
 
-        try (Application _ = deployment.start("careless", "driver.mode=xa")) {
-            eventually(Duration.ofMinutes(3), () -> assertThat(deployment.server.get("transactions/" + xid).toString())
-                    .contains("is blocked", "never prepared"));
-        }
-        eventually(() -> assertEndedWith(100, 130));
-        assertThat(deployment.server.output().lines())
-                .anyMatch(line -> line.contains("branch is blocked") && line.contains(xid));
+        catchThrowable(() -> bank.commit(xid));
+
+        eventually(() -> assertThat(deployment.server.needingAttention()).contains(xid));
+        assertEndedWith(100, 130);
     }
 
     @Test
-    void slowFailureThatMayHaveAbandonedItsPrepareIsFlagged() throws Exception {
-        assumeTrue(dialect == Dialect.POSTGRESQL);
-        String xid = bank
-                .begin(Step.of("xaRolledBack", deployment.orders, "do $$ begin perform pg_sleep(1.1); end $$"));
-        String branchId = deployment.server.get("transactions/" + xid).findPath("branchId").asText();
-        bank.rollback(xid);
-
-        eventually(() -> assertThat(deployment.server.get("transactions/" + xid + ":late:" + branchId).toString())
-                .contains("its prepare can still complete"));
-    }
-
-    @Test
-    void secondBranchThatCannotSeeTheFirstIsRefused() throws Exception {
+    void twoBranchesInOneDatabaseCommitWithAnAction() throws Exception {
         Account neighbor = deployment.orders.newAccount();
+        Order order = deployment.orders.newOrder();
 
-        assertThatThrownBy(() -> bank.transactional(payer.addWithXa(-30), neighbor.addWithXa(30)))
-                .hasMessageContaining("xa-visibility");
+        bank.transactional(payer.addWithXa(-30), order.action("stock"), neighbor.addWithXa(30));
 
-        eventually(() -> assertEndedWith(100, 100));
-        assertThat(neighbor.balance()).isEqualTo(100);
+        assertEndedWith(70, 100);
+        assertThat(neighbor.balance()).isEqualTo(130);
+        assertThat(order.effects()).containsExactly("try stock", "confirm stock");
     }
 
-    private String resourceOfFirstBranch(String xid) throws Exception {
-        return deployment.server.get("transactions/" + xid).findPath("resource").path("id").asText();
+    @Test
+    void branchThatOnlyReadsIsCompleted() throws Exception {
+        String xid = bank.begin(Step.of("xa", deployment.orders, payer.select()), payee.addWithXa(30));
+
+        assertThat(bank.commit(xid)).isEqualTo("Committed");
+
+        assertEndedWith(100, 130);
+    }
+
+    @Test
+    void restCommitsAfterABranchWasRolledBackLocally() throws Exception {
+        String xid = bank.begin(payer.addWithXa(-30), Step.of("xaRolledBack", deployment.billing, payee.update(30)));
+
+        assertThat(bank.commit(xid)).isEqualTo("Committed");
+
+        assertEndedWith(70, 100);
     }
 
     // Weakness 14
     @Test
-    void reportedFailureOfOneBranchFailsTheCommit() throws Exception {
-        String xid = bank.begin(payer.addWithXa(-30), Step.of("xaRolledBack", deployment.billing, payee.update(30)));
+    void failedPrepareFailsTheCommit() throws Exception {
+        assumeTrue(dialect == Dialect.POSTGRESQL, "only PostgreSQL refuses to prepare with a temporary table");
+        assumeTrue(ClientVersion.SELECTED.isAtLeast("2.7"), "older clients report it like a local rollback");
+        String xid = bank.begin(payer.addWithXa(-30));
+        assertThatThrownBy(() -> bank.join(xid,
+                Step.of("xa", deployment.billing, payee.update(30) + "; create temporary table scratch (id int)")))
+                .hasMessageContaining("prepare");
 
-        assertThatThrownBy(() -> bank.commit(xid)).hasMessageContaining("Failed to report global commit");
+        assertThatThrownBy(() -> bank.commit(xid)).isInstanceOf(ClientException.class);
 
         eventually(() -> assertEndedWith(100, 100));
-        eventually(() -> assertThat(bank.status(xid)).isEqualTo("Rollbacked"));
-        eventually(() -> assertThat(deployment.server.output()).contains(xid + ":late:"));
-    }
-
-    @Test
-    void unsafeClientIsRefusedByDefault() throws Exception {
-        boolean isRecent = ClientVersion.SELECTED.isAtLeast("2.4");
-
-        try (Server strict = Server.launch("{}");
-                Application unsafe = new Application(ClientVersion.SELECTED, "unsafe", dialect, List.of(strict),
-                        "driver.mode=xa")) {
-            assertThatThrownBy(() -> unsafe.transactional(payer.addWithXa(-30)))
-                    .hasMessageContaining(isRecent ? "xa-prepare-on-close" : "legacy-xa");
-        }
-        assertEndedWith(100, 100);
     }
 }

@@ -41,13 +41,14 @@ final class Server implements Endpoint, AutoCloseable {
         process = launch(configuration);
     }
 
-    /** Returns before the server is ready. Unless the configuration names risks, it serves AT, TCC and Saga actions. */
+    /** Returns before the server is ready. */
     static Server launch(String yaml) throws IOException {
         return new Server(FreePort.choose(), yaml);
     }
 
-    static Server launchForGo() throws IOException {
-        return launch("seata.acceptedRisks: [at-mode, tcc-mode, saga-actions, go-clients]");
+    /** Uses the default settings. */
+    static Server launch() throws IOException {
+        return launch("{}");
     }
 
     /** The id of each node is {@code n} and its index. */
@@ -61,22 +62,14 @@ final class Server implements Endpoint, AutoCloseable {
         }
         List<Server> nodes = new ArrayList<>();
         for (int i = 0; i < size; i++) {
-            nodes.add(new Server(ports.get(i),
-                    "seata.acceptedRisks: [at-mode, tcc-mode, saga-actions, go-clients, legacy-xa, xa-prepare-on-close, xa-running-rollbacks, xa-mysql-urls,"
-                            + " legacy-postgres, locking-reads, xa-visibility, state-machines, legacy-state-machines, shared-expressions, state-machine-timeouts]\n"
-                            + "cluster:\n  node: n" + i + "\n  members:\n" + members));
+            nodes.add(new Server(ports.get(i), "cluster:\n  node: n" + i + "\n  members:\n" + members));
         }
         return nodes;
     }
 
     private Process launch(Path file) throws IOException {
-        List<String> arguments = new ArrayList<>(
-                List.of("server", "--config", file.toString(), "--data", data().toString(), "--port",
-                        Integer.toString(apiPort), "--seata", Integer.toString(seataPort)));
-        if (!Files.readString(file).contains("acceptedRisks")) {
-            arguments.add("--seata-accept=at-mode,tcc-mode,saga-actions");
-        }
-        return run(log, arguments.toArray(String[]::new));
+        return run(log, "server", "--config", file.toString(), "--data", data().toString(), "--port",
+                Integer.toString(apiPort), "--seata", Integer.toString(seataPort));
     }
 
     private Path data() {
@@ -184,6 +177,18 @@ final class Server implements Endpoint, AutoCloseable {
 
     JsonNode get(String path) throws IOException, InterruptedException {
         return JSON.readTree(HTTP.send(request(path).build(), HttpResponse.BodyHandlers.ofString()).body());
+    }
+
+    int unfinished() throws IOException, InterruptedException {
+        return get("overview").findValue("unfinished").asInt();
+    }
+
+    int waitingLockRequests() throws IOException, InterruptedException {
+        return get("locks").required("waitingRequests").asInt();
+    }
+
+    List<String> needingAttention() throws IOException, InterruptedException {
+        return get("transactions?needsAttention=true").findValuesAsText("gid");
     }
 
     /** Returns the output of {@code holdfast tx show}. */

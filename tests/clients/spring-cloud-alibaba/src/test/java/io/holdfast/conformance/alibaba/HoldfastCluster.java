@@ -40,7 +40,7 @@ final class HoldfastCluster {
         for (Node node : nodes) {
             Path config = Files.writeString(processes.site().directory().resolve(node.id() + ".yaml"),
                     "data: " + node.id() + "\nport: " + node.apiPort() + "\ncluster:\n  node: " + node.id()
-                            + "\n  members: " + members + "\nseata.acceptedRisks: [lost-registrations,leaked-xids]\n");
+                            + "\n  members: " + members + "\n");
             List<String> arguments = new ArrayList<>(
                     List.of("server", "--config", config.toString(), "--seata", "" + node.seataPort()));
             arguments.addAll(options);
