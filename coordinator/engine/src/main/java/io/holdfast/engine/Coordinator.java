@@ -197,14 +197,15 @@ public interface Coordinator {
      */
     record ListQuery(List<State> states, @Nullable Mode mode, String businessKey, long createdFromWallMillis,
             long createdToWallMillis, @Nullable Boolean needsAttention, @Nullable Boolean paused, String cursor,
-            int limit, boolean backwards, @Nullable TransactionKind kind, String gidPrefix) {
+            int limit, boolean backwards, @Nullable TransactionKind kind, @Nullable TransactionType type,
+            String gidPrefix) {
 
-        /** With any gid. */
+        /** With any type and gid. */
         public ListQuery(List<State> states, @Nullable Mode mode, String businessKey, long createdFromWallMillis,
                 long createdToWallMillis, @Nullable Boolean needsAttention, @Nullable Boolean paused, String cursor,
                 int limit, boolean backwards, @Nullable TransactionKind kind) {
             this(states, mode, businessKey, createdFromWallMillis, createdToWallMillis, needsAttention, paused, cursor,
-                    limit, backwards, kind, "");
+                    limit, backwards, kind, null, "");
         }
 
         /** Of any kind. */
@@ -218,7 +219,7 @@ public interface Coordinator {
         /** The same filter for another page. */
         public ListQuery at(String pageCursor, int pageLimit) {
             return new ListQuery(states, mode, businessKey, createdFromWallMillis, createdToWallMillis, needsAttention,
-                    paused, pageCursor, pageLimit, backwards, kind, gidPrefix);
+                    paused, pageCursor, pageLimit, backwards, kind, type, gidPrefix);
         }
 
         /** Whether it can match a finished transaction. */
@@ -233,6 +234,7 @@ public interface Coordinator {
                     && transaction.gid().startsWith(gidPrefix)
                     && (mode == null || mode == transaction.mode())
                     && (kind == null || kind == transaction.kind())
+                    && (type == null || TransactionType.of(transaction).contains(type))
                     && (needsAttention == null || needsAttention == transaction.needsAttention())
                     && (paused == null || paused == transaction.isPaused())
                     && (createdFromWallMillis == 0 || created >= createdFromWallMillis)
@@ -248,17 +250,22 @@ public interface Coordinator {
         public ListQuery unfinishedByDefault() {
             List<State> unfinished = Arrays.stream(State.values()).filter(state -> !state.isFinished()).toList();
             return new ListQuery(states.isEmpty() ? unfinished : states, mode, businessKey, createdFromWallMillis,
-                    createdToWallMillis, needsAttention, paused, cursor, limit, backwards, kind, gidPrefix);
+                    createdToWallMillis, needsAttention, paused, cursor, limit, backwards, kind, type, gidPrefix);
         }
 
         public ListQuery withBusinessKey(String key) {
             return new ListQuery(states, mode, key, createdFromWallMillis, createdToWallMillis, needsAttention,
-                    paused, cursor, limit, backwards, kind, gidPrefix);
+                    paused, cursor, limit, backwards, kind, type, gidPrefix);
+        }
+
+        public ListQuery withType(@Nullable TransactionType wanted) {
+            return new ListQuery(states, mode, businessKey, createdFromWallMillis, createdToWallMillis, needsAttention,
+                    paused, cursor, limit, backwards, kind, wanted, gidPrefix);
         }
 
         public ListQuery withGidPrefix(String prefix) {
             return new ListQuery(states, mode, businessKey, createdFromWallMillis, createdToWallMillis, needsAttention,
-                    paused, cursor, limit, backwards, kind, prefix);
+                    paused, cursor, limit, backwards, kind, type, prefix);
         }
 
         /** The oldest first. */

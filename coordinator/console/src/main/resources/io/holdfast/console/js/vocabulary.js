@@ -24,9 +24,15 @@ export function statusName({ state, paused, finished, heldAfterRestore }) {
 }
 
 /** @type {Record<string, Message>} */
-export const KINDS = { tcc: 'TCC', saga: 'Saga', xa: 'XA', message: 'Message', workflow: 'Workflow' };
+export const TYPES = { at: 'AT', tcc: 'TCC', xa: 'XA', saga: 'Saga', message: 'Message', workflow: 'Workflow' };
 
-export const kindName = names(KINDS);
+export const typeName = names(TYPES);
+
+/** A Seata transaction can mix types, and has none before its first branch. @param {{types?: string[], mode: string, kind?: string, incident?: boolean}} transaction */
+export function typesOf({ types, mode, kind, incident }) {
+  if (incident) return t('Incident');
+  return (types ?? [kind ?? mode]).map(typeName).join(' + ') || 'Seata';
+}
 
 export const operationName = names({ confirm: 'Confirm', cancel: 'Cancel', action: 'Action', compensate: 'Compensation' });
 

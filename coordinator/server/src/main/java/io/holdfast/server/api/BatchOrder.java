@@ -7,6 +7,7 @@ import io.holdfast.core.Command.OperatorAction;
 import io.holdfast.core.Transaction;
 import io.holdfast.engine.Coordinator.ListQuery;
 import io.holdfast.engine.Coordinator.PendingCall;
+import io.holdfast.engine.TransactionType;
 import io.holdfast.engine.operations.ApiProblem;
 import io.holdfast.engine.operations.Bounds;
 import io.holdfast.engine.operations.OperatorCommand;
@@ -67,10 +68,12 @@ public record BatchOrder(OperatorCommand order, Selection selection, boolean dry
      * @param errorContains part of the last error of a branch
      * @param target        host and port of a participant to which a call is owed
      * @param cause         the id of a cause in the overview
+     * @param incident      whether it records an incident of Seata's clients
      */
     public record Filter(List<State> states, @Nullable Mode mode, long createdFromWallMillis, long createdToWallMillis,
             @Nullable Boolean needsAttention, @Nullable Boolean paused, String errorContains, String target,
-            @Nullable TransactionKind kind, String cause, @Nullable Boolean heldAfterRestore) implements Selection {
+            @Nullable TransactionKind kind, @Nullable TransactionType type, String cause,
+            @Nullable Boolean heldAfterRestore, @Nullable Boolean incident) implements Selection {
 
         private static final List<State> UNFINISHED = Arrays.stream(State.values()).filter(s -> !s.isFinished())
                 .toList();
@@ -84,10 +87,10 @@ public record BatchOrder(OperatorCommand order, Selection selection, boolean dry
                 throw ApiProblem.field("filter.errorContains", "blank", "a part of an error message");
             }
             Bounds.timeRange("filter.", createdFromWallMillis, createdToWallMillis);
-            if (states.isEmpty() && mode == null && kind == null && createdFromWallMillis == 0
+            if (states.isEmpty() && mode == null && kind == null && type == null && createdFromWallMillis == 0
                     && createdToWallMillis == 0
                     && needsAttention == null && paused == null && errorContains.isEmpty() && target.isEmpty()
-                    && cause.isEmpty() && heldAfterRestore == null) {
+                    && cause.isEmpty() && heldAfterRestore == null && incident == null) {
                 throw ApiProblem.field("filter", "empty", "at least one condition");
             }
             for (State state : states) {
@@ -100,13 +103,14 @@ public record BatchOrder(OperatorCommand order, Selection selection, boolean dry
 
         ListQuery query(String cursor, int limit) {
             return new ListQuery(states, mode, "", createdFromWallMillis, createdToWallMillis, needsAttention, paused,
-                    cursor, limit, false, kind);
+                    cursor, limit, false, kind).withType(type);
         }
 
         /** Checks the conditions that the list of the engine does not support. */
         boolean matches(Transaction transaction, List<PendingCall> calls) {
             return (errorContains.isEmpty() || OwedCall.hasError(transaction, calls, errorContains))
                     && (heldAfterRestore == null || heldAfterRestore == transaction.isHeld())
+                    && (incident == null || incident == transaction.terms().kindTerms().isIncident())
                     && matchesTarget(transaction) && CauseKey.matches(cause, transaction, calls);
         }
 

@@ -10,6 +10,7 @@ import io.holdfast.engine.Coordinator;
 import io.holdfast.engine.Coordinator.ListQuery;
 import io.holdfast.engine.Coordinator.Page;
 import io.holdfast.engine.Coordinator.TransactionView;
+import io.holdfast.engine.TransactionType;
 import io.holdfast.engine.operations.ApiProblem;
 import io.holdfast.engine.operations.Bounds;
 import io.holdfast.engine.operations.OperatorCommand;
@@ -59,7 +60,8 @@ final class BatchRun {
                 rejectUnknownErrors(filter);
                 FilterLimits.describe(filter.target(), filter.errorContains(), filter.cause(),
                         gids.isEmpty() && batch.cursor().isEmpty(), notices);
-                notices.addIf(filter.kind() == TransactionKind.WORKFLOW, Notice.Type.ONLY_DTM_WORKFLOWS);
+                notices.addIf(filter.kind() == TransactionKind.WORKFLOW || filter.type() == TransactionType.WORKFLOW,
+                        Notice.Type.ONLY_DTM_WORKFLOWS);
                 return nextCursor;
             });
         };

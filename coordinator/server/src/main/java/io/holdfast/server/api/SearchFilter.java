@@ -9,6 +9,7 @@ import io.holdfast.core.Callback;
 import io.holdfast.core.Transaction;
 import io.holdfast.engine.Coordinator.ListQuery;
 import io.holdfast.engine.Coordinator.PendingCall;
+import io.holdfast.engine.TransactionType;
 import io.holdfast.engine.operations.ApiProblem;
 import io.holdfast.engine.operations.Bounds;
 import io.holdfast.seata.translation.Incident;
@@ -81,7 +82,8 @@ public record SearchFilter(List<Label> labels, String target, String errorContai
         notices.addIf(foundNothing && !text.isEmpty(), Notice.Type.TEXT_SPELLING);
         notices.addIf(foundNothing && !(labels.isEmpty() && parent.isEmpty() && query.businessKey().isEmpty()
                 && query.gidPrefix().isEmpty()), Notice.Type.WHOLE_VALUES);
-        notices.addIf(query.kind() == TransactionKind.WORKFLOW, Notice.Type.ONLY_DTM_WORKFLOWS);
+        notices.addIf(query.kind() == TransactionKind.WORKFLOW || query.type() == TransactionType.WORKFLOW,
+                Notice.Type.ONLY_DTM_WORKFLOWS);
         return notices.toList();
     }
 

@@ -144,7 +144,7 @@ class KindViewsTest {
     @Test
     void targetFilterMatchesACallbackUntilTheDecision() {
         BatchOrder.Filter filter = new BatchOrder.Filter(List.of(), null, 0, 0, null, null, "", "127.0.0.1:1", null,
-                "", null);
+                null, "", null, null);
 
         assertThat(filter.matches(ofKind(MESSAGE, State.TRYING, idle("01")), List.of())).isTrue();
         assertThat(filter.matches(ofKind(MESSAGE, State.CONFIRMING, pending("01")), List.of())).isFalse();

@@ -9,8 +9,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
-import java.util.stream.Collectors;
 
 /** Shows one transaction on one screen; the same text goes into a ticket. */
 final class CaseText {
@@ -55,7 +53,7 @@ final class CaseText {
 
     private void heading() {
         String key = text("businessKey");
-        lines.add("Transaction " + text("gid") + " (" + (isIncident() ? "incident" : kindAndMode()) + ")"
+        lines.add("Transaction " + text("gid") + " (" + Words.type(transaction) + ")"
                 + (key.isEmpty() ? "" : ", business key " + key));
         line("State", text("stateText"));
         line("Decision", isIncident()
@@ -74,19 +72,6 @@ final class CaseText {
         line("Paused", text("pausedReason"));
         line("Trace", text("traceparent"));
         line("Labels", transaction.has("labels") ? Words.clean(transaction.path("labels").toString()) : "");
-    }
-
-    /** Earlier servers report no kind. */
-    private String kindAndMode() {
-        String resourceTypes = transaction.path("branches").valueStream()
-                .filter(branch -> branch.has("resource") && !ResourceText.isRefusal(branch))
-                .map(branch -> Words.text(branch.path("resource"), "type")).distinct()
-                .collect(Collectors.joining(", "));
-        String kind = text("kind");
-        if (transaction.path("branches").findValue("resource") != null && kind.equals(text("mode"))) {
-            return ("Seata " + resourceTypes.toUpperCase(Locale.ROOT)).strip();
-        }
-        return kind.isEmpty() || kind.equals(text("mode")) ? text("mode") : kind + ", mode " + text("mode");
     }
 
     private boolean isIncident() {

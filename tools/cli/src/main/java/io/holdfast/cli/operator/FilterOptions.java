@@ -7,6 +7,7 @@ import io.holdfast.api.State;
 import io.holdfast.api.TransactionKind;
 import io.holdfast.cli.client.Json;
 import io.holdfast.cli.client.ServerClient;
+import io.holdfast.engine.TransactionType;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
@@ -21,10 +22,13 @@ final class FilterOptions {
     @Option(names = "--state", paramLabel = "STATE", split = ",", description = "Filters by state: ${COMPLETION-CANDIDATES}.")
     private List<State> states = List.of();
 
-    @Option(names = "--mode", paramLabel = "MODE", description = "Filters by mode: tcc or saga. A mode covers several kinds; see --kind.")
+    @Option(names = "--type", paramLabel = "TYPE", description = "Filters by type: at, tcc, xa, saga, message or workflow. A Seata transaction has the type of each of its branches.")
+    private @Nullable TransactionType type;
+
+    @Option(names = "--mode", paramLabel = "MODE", description = "Filters by the API's mode, tcc or saga, which covers several types; see --type.")
     private @Nullable Mode mode;
 
-    @Option(names = "--kind", paramLabel = "KIND", description = "Filters by kind: tcc, saga, xa, message or workflow.")
+    @Option(names = "--kind", paramLabel = "KIND", description = "Filters by the API's kind, which counts Seata's AT and XA as tcc; see --type.")
     private @Nullable TransactionKind kind;
 
     @Option(names = "--from", paramLabel = "TIME", converter = MomentConverter.class, description = "Earliest start time, as a timestamp (2026-11-22T10:00:00Z) or an age (90s, 15m, 2h, 3d).")
@@ -44,6 +48,9 @@ final class FilterOptions {
 
     @Option(names = "--cause", paramLabel = "ID", description = "Selects exactly the transactions of one row of tx overview.")
     private @Nullable String cause;
+
+    @Option(names = "--incidents", arity = "0..1", fallbackValue = "true", paramLabel = "BOOLEAN", description = "Selects only the incidents of Seata's clients, or with =false omits them.")
+    private @Nullable Boolean incidents;
 
     /** Rejects values that would otherwise be ignored, and so select more transactions than intended. */
     void check(CommandLine command) {
@@ -69,12 +76,22 @@ final class FilterOptions {
 
     boolean isEmpty() {
         return states.isEmpty() && mode == null && kind == null && from == null && to == null && !needsAttention
-                && !paused && !held && cause == null;
+                && !paused && !held && cause == null && type == null && incidents == null;
+    }
+
+    boolean selectsIncidents() {
+        return Boolean.TRUE.equals(incidents);
     }
 
     /** The filter as a query of a list; each part begins with an ampersand. The caller adds the states. */
     String query() {
         StringBuilder query = new StringBuilder(ServerClient.parameter("cause", cause));
+        if (type != null) {
+            query.append("&type=").append(type.wireName());
+        }
+        if (incidents != null) {
+            query.append("&incident=").append(incidents);
+        }
         if (mode != null) {
             query.append("&mode=").append(mode.name().toLowerCase(Locale.ROOT));
         }
@@ -101,6 +118,12 @@ final class FilterOptions {
         if (!states.isEmpty()) {
             ArrayNode names = json.putArray("states");
             states.forEach(state -> names.add(state.name()));
+        }
+        if (type != null) {
+            json.put("type", type.wireName());
+        }
+        if (incidents != null) {
+            json.put("incident", incidents);
         }
         if (mode != null) {
             json.put("mode", mode.name().toLowerCase(Locale.ROOT));

@@ -42,11 +42,11 @@ record Matches(int count, List<JsonNode> shown) {
         if (count == 0) {
             return lines;
         }
-        Table table = new Table("GID", "STATE", "DECISION", "STILL RESERVED", "KIND");
+        Table table = new Table("GID", "STATE", "DECISION", "STILL RESERVED", "TYPE");
         for (JsonNode one : shown) {
             table.row(Words.text(one, "gid"), Words.orNothing(Words.text(one, "stateText")),
                     Words.orNothing(decision(one)), Words.orNothing(String.join(", ", held(one))),
-                    Words.orNothing(Words.text(one, "kind")));
+                    Words.type(one));
         }
         table.lines().forEach(line -> lines.add(INDENT + line));
         if (count > shown.size()) {
@@ -77,7 +77,7 @@ record Matches(int count, List<JsonNode> shown) {
         ArrayNode json = Json.MAPPER.createArrayNode();
         for (JsonNode one : shown) {
             ObjectNode line = json.addObject().put("gid", one.path("gid").asText());
-            for (String field : List.of("state", "decision", "held", "kind")) {
+            for (String field : List.of("state", "decision", "held", "kind", "types")) {
                 if (one.has(field)) {
                     line.set(field, one.path(field));
                 }

@@ -28,9 +28,6 @@ final class SearchOptions {
     @Option(names = "--tenant", paramLabel = "NAME", description = "Selects only the transactions of this tenant.")
     private @Nullable String tenant;
 
-    @Option(names = "--incidents", arity = "0..1", fallbackValue = "true", paramLabel = "BOOLEAN", description = "Selects only the incidents of Seata's clients, or with =false omits them.")
-    private @Nullable Boolean incidents;
-
     boolean includesFinished() {
         return text != null || trace != null || parent != null || participant != null;
     }
@@ -40,7 +37,6 @@ final class SearchOptions {
         return ServerClient.parameter("text", text) + ServerClient.parameter("trace", trace)
                 + ServerClient.parameter("parent", parent) + ServerClient.parameter("target", target)
                 + ServerClient.parameter("errorContains", errorContains) + ServerClient.parameter("tenant", tenant)
-                + ServerClient.parameter("participant", participant)
-                + (incidents == null ? "" : "&incident=" + incidents);
+                + ServerClient.parameter("participant", participant);
     }
 }

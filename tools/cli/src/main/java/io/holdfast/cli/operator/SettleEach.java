@@ -65,8 +65,7 @@ final class SettleEach {
             return !e.isNoAnswer();
         }
         settled++;
-        String kind = Words.text(transaction, "kind");
-        told.accept("  " + Words.clean(gid) + ": settled" + (kind.isEmpty() ? "" : " (" + kind + ")"));
+        told.accept("  " + Words.clean(gid) + ": settled (" + Words.type(transaction) + ")");
         remainingWork(gid).forEach(line -> told.accept("    " + line));
         return true;
     }

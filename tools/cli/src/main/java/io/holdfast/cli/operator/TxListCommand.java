@@ -4,19 +4,16 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.holdfast.api.State;
-import io.holdfast.api.TransactionKind;
 import io.holdfast.cli.client.ClientException;
 import io.holdfast.cli.client.Json;
 import io.holdfast.cli.client.ServerClient;
 import io.holdfast.cli.client.ServerOptions;
-import io.holdfast.cli.client.TerminalText;
 import java.io.PrintWriter;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Callable;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -169,11 +166,10 @@ final class TxListCommand implements Callable<Integer> {
                     : none());
             return;
         }
-        Table table = new Table("", "GID", "MODE", "KIND", "AGE", "STATE", "DECISION", "WAITS FOR");
+        Table table = new Table("", "GID", "TYPE", "AGE", "STATE", "DECISION", "WAITS FOR");
         for (JsonNode one : summaries.found()) {
             table.row(one.path("needsAttention").asBoolean() ? "!" : "", Words.text(one, "gid"),
-                    Words.text(one, "mode"), kind(one),
-                    Words.orNothing(Words.ago(one, "createdAt", now)), Words.text(one, "stateText"),
+                    Words.type(one), Words.orNothing(Words.ago(one, "createdAt", now)), Words.text(one, "stateText"),
                     decision(one),
                     Words.clipped(waitsFor(one), MAX_WAITS_CHARS));
         }
@@ -183,17 +179,6 @@ final class TxListCommand implements Callable<Integer> {
                     "Showing only the " + firstOnes() + summaries.found().size()
                             + ". Use --limit N to show more, or --group to count them by problem.");
         }
-    }
-
-    /** Seata's modes belong to the branches, and one transaction can mix them. */
-    private static String kind(JsonNode one) {
-        if (one.path("incident").asBoolean()) {
-            return "incident";
-        }
-        return one.has("resourceTypes") && Words.text(one, "kind").equals(TransactionKind.TCC.wireName())
-                ? TerminalText.oneLine(
-                        one.path("resourceTypes").valueStream().map(JsonNode::asText).collect(Collectors.joining("+")))
-                : Words.orNothing(Words.text(one, "kind"));
     }
 
     private static String decision(JsonNode one) {

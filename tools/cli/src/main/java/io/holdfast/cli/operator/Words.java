@@ -10,6 +10,7 @@ import io.holdfast.cli.client.TerminalText;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Formats the server's answers for people. External text reaches the terminal without control characters. */
@@ -52,6 +53,19 @@ final class Words {
 
     static String clipped(String text, int chars) {
         return text.length() <= chars ? text : text.substring(0, chars - 3) + "...";
+    }
+
+    /** The type of a transaction, such as {@code at+xa}. */
+    static String type(JsonNode transaction) {
+        if (transaction.path("incident").asBoolean()) {
+            return "incident";
+        }
+        if (!transaction.has("types")) {
+            // The leader may still run an earlier version.
+            return orNothing(text(transaction, transaction.has("kind") ? "kind" : "mode"));
+        }
+        return orNothing(clean(
+                transaction.path("types").valueStream().map(JsonNode::asText).collect(Collectors.joining("+"))));
     }
 
     static String orNothing(String text) {

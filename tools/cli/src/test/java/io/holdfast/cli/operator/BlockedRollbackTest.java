@@ -82,9 +82,28 @@ class BlockedRollbackTest {
     void vetoIsNotShownAsAnAtBranch() {
         submit(begin("order"), SeataCommands.xa("order", "1"), SeataCommands.veto("order", "2"));
 
-        assertThat(run(0, "show order")).contains("(Seata XA)", "2: a refusal or veto, from shop");
+        assertThat(run(0, "show order")).contains("(xa)", "2: a refusal or veto, from shop");
         submit(new Command.Conclude("order", Decision.CANCEL));
         assertThat(run(0, "show order")).contains("0 of 1 rolled back");
+    }
+
+    @Test
+    void typeIsTheSameInListFilterAndDetailsEvenAfterTheEnd() {
+        isRestored.set(true);
+        submit(begin("mixed"), SeataCommands.xa("mixed", "1"), at("mixed", "2", "stock:1"), begin("plain"),
+                at("plain", "1", "stock:2"), begin("empty"));
+        assertThat(run(0, "pause --type xa --dry-run")).containsPattern("mixed .* at\\+xa").doesNotContain("plain");
+        submit(new Command.Conclude("mixed", Decision.CONFIRM));
+        TestServer.eventually(() -> !run(0, "list").contains("mixed"));
+
+        assertThat(run(0, "list --all")).containsPattern("mixed +at\\+xa ").containsPattern("plain +at ")
+                .containsPattern("empty +- ").doesNotContain("tcc");
+        assertThat(run(0, "show mixed")).contains("Transaction mixed (at+xa)");
+        assertThat(run(0, "list --all --type at")).contains("mixed", "plain").doesNotContain("empty");
+        assertThat(run(0, "list --all --type xa")).contains("mixed").doesNotContain("plain");
+        assertThat(run(0, "list --all --type tcc")).contains("No transaction matches");
+        assertThat(run(0, "list --all --type xa --json").replaceAll("\\s", ""))
+                .contains("\"mode\":\"tcc\",\"kind\":\"tcc\"", "\"resourceTypes\":[\"at\",\"xa\"]");
     }
 
     @Test
@@ -113,7 +132,7 @@ class BlockedRollbackTest {
         assertThat(run(0, "list --needs-attention")).contains("an operator: a write outside");
         assertThat(run(0, "list --group")).contains("an operator: blocked");
         assertThat(run(0, "show a"))
-                .contains("(Seata AT)", "AT " + DATABASE, "locks stock:1", "tx retry a", "after image",
+                .contains("(at)", "AT " + DATABASE, "locks stock:1", "tx retry a", "after image",
                         "holdfast locks --gid=a")
                 .doesNotContain("participant is fixed");
 

@@ -82,10 +82,10 @@ class TxQueriesTest {
 
         assertThat(tx.run("list", "--kind", "message")).as(tx.err()).isZero();
         assertThat(server.coordinator.listQueries().getLast().kind()).isEqualTo(TransactionKind.MESSAGE);
-        assertThat(tx.out()).containsPattern("MODE +KIND").containsPattern("tcc +message");
+        assertThat(tx.out()).containsPattern("GID +TYPE").containsPattern("g1 +message");
 
         assertThat(tx.run("show", "g1")).as(tx.err()).isZero();
-        assertThat(tx.out()).contains("(message, mode tcc)", "http://127.0.0.1:1/committed", "retry the callback")
+        assertThat(tx.out()).contains("(message)", "http://127.0.0.1:1/committed", "retry the callback")
                 .containsPattern("Attempts +3").containsPattern("Still reserved +nothing")
                 .contains("discard the message").doesNotContain("cancels");
 

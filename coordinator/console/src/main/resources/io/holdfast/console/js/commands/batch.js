@@ -12,7 +12,7 @@ import { redraw } from '../redraw.js';
 import { actor, hasRole } from '../session.js';
 import { serverText, text } from '../text.js';
 import { whyWaiting } from '../transaction/explanation.js';
-import { commandName, kindName, stateName } from '../vocabulary.js';
+import { commandName, stateName, typeName } from '../vocabulary.js';
 import { commandFailure, commandLine, reasonField } from './form.js';
 
 /** A page of a dry run has up to 1,000 gids, which is also the limit of one command. */
@@ -155,7 +155,7 @@ export const confirmBatch = (action, filter) => openDialog(({ scope, close }) =>
       ${terms([
         [t('Participant'), text(filter.target)],
         [t('Error'), text(filter.errorContains)],
-        [t('Kind'), filter.kind && kindName(filter.kind)],
+        [t('Type'), filter.type && typeName(filter.type)],
       ])}
       ${selection.value?.truncated ? note(t('More transactions match. Use the command line to act on all of them.')) : nothing}
       ${phase === 'sent' ? result() : question()}

@@ -17,13 +17,13 @@ import { branchTable } from '../transaction/branches.js';
 import { diagnosis, remainingWork, stateLine } from '../transaction/diagnosis.js';
 import { sagaGraph } from '../transaction/graph.js';
 import { childrenView, PARENT_LABEL, relatedLinks } from '../transaction/related.js';
-import { commandName, kindName } from '../vocabulary.js';
+import { commandName, typesOf } from '../vocabulary.js';
 
 /** @param {Transaction} transaction */
-const facts = ({ gid, kind, mode, createdAt, finishedAt, labels = {} }) => html`
+const facts = ({ gid, createdAt, finishedAt, labels = {}, ...transaction }) => html`
   <p class="facts">
     <span class="mono">${text(gid)}</span>
-    <span>${kindName(kind ?? mode)}</span>
+    <span>${typesOf(transaction)}</span>
     <span>${finishedAt
       ? rich('started {0}, took {1}', timestamp(createdAt), elapsed(createdAt, finishedAt))
       : rich('started {0}, {1} ago', timestamp(createdAt), age(createdAt))}</span>

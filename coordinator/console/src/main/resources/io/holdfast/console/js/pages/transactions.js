@@ -13,7 +13,7 @@ import { hasRole } from '../session.js';
 import { stableRows } from '../stable-rows.js';
 import { text } from '../text.js';
 import { waitsFor } from '../transaction/diagnosis.js';
-import { kindName, KINDS, lastResponse, statusName } from '../vocabulary.js';
+import { lastResponse, statusName, typeName, TYPES, typesOf } from '../vocabulary.js';
 
 const PAGE_SIZE = 100;
 
@@ -51,7 +51,7 @@ const transactionTable = rows => table('transactions', rows, [
   { title: t('State'), cell: state },
   { title: t('Waiting for, or reason'), style: 'waits', cell: cause },
   { title: t('Labels'), style: 'labels', cell: row => Object.entries(row.labels ?? {}).slice(0, 2).map(labelLink) },
-  { title: t('Kind'), cell: row => kindName(row.kind ?? row.mode) },
+  { title: t('Type'), cell: typesOf },
   { title: t('Started'), style: 'number', cell: row => timestamp(row.createdAt) },
   { title: t('Duration'), style: 'number', cell: row => row.finishedAt ? elapsed(row.createdAt, row.finishedAt) : age(row.createdAt) },
 ], { key: row => row.gid, attention: row => row.needsAttention });
@@ -69,7 +69,7 @@ export function open(scope, { parameters }) {
   const search = { text: given.q, label: given.label, trace: given.trace, parent: given.parent, tenant: given.tenant };
   const searching = Object.values(search).some(Boolean);
   const tab = TABS.find(({ name }) => name === (given.show ?? (searching ? 'all' : ''))) ?? TABS[0];
-  const criteria = { kind: /** @type {Filter['kind']} */ (given.kind), target: given.target, errorContains: given.error, cause: given.cause };
+  const criteria = { type: given.type, target: given.target, errorContains: given.error, cause: given.cause };
   const filter = { ...tab.filter, ...criteria };
   const query = { ...search, limit: PAGE_SIZE, cursor: given.cursor };
   const load = () => tab.filter
@@ -93,8 +93,8 @@ export function open(scope, { parameters }) {
       ${TABS.map(({ name, label }) => html`
         <a href=${href({ show: name, cause: undefined })} aria-current=${name === tab.name || nothing}>${t(label)}</a>`)}
     </div>
-    <div class="choice" role="group" aria-label=${t('Kind')}>${[undefined, ...Object.keys(KINDS)].map(kind => html`
-      <a href=${href({ kind })} aria-current=${kind === given.kind || nothing}>${kind ? kindName(kind) : t('All kinds')}</a>`)}
+    <div class="choice" role="group" aria-label=${t('Type')}>${[undefined, ...Object.keys(TYPES)].map(type => html`
+      <a href=${href({ type })} aria-current=${type === given.type || nothing}>${type ? typeName(type) : t('All types')}</a>`)}
     </div>
     ${Object.entries(CHIPS).map(([name, label]) => given[name] && chip(t(label), given[name], href({ [name]: undefined })))}`;
 

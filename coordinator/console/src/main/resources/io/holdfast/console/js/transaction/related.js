@@ -9,7 +9,7 @@ import { html, nothing } from '../lit.js';
 import { pageHref, transactionHref } from '../routes.js';
 import { session } from '../session.js';
 import { text } from '../text.js';
-import { kindName, statusName } from '../vocabulary.js';
+import { statusName, typesOf } from '../vocabulary.js';
 
 export const PARENT_LABEL = 'holdfast.parent';
 
@@ -71,7 +71,7 @@ export function childrenView(scope, latest) {
       <h2>${t('Child transactions')} <button class="plain" @click=${() => children.refresh()}>${t('Refresh')}</button></h2>
       ${table('cards', children.value.transactions, [
         { title: t('Transaction'), cell: summaryLink },
-        { title: t('Kind'), cell: child => kindName(child.kind ?? child.mode) },
+        { title: t('Type'), cell: typesOf },
         { title: t('State'), cell: statusName },
         { title: t('Started'), style: 'number', cell: child => timestamp(child.createdAt) },
       ])}

@@ -5,7 +5,8 @@ import { t } from '../i18n.js';
 import { html, nothing } from '../lit.js';
 import { pageHref } from '../routes.js';
 import { seesWholeServer } from '../session.js';
-import { text, visible } from '../text.js';
+import { text } from '../text.js';
+import { typeName } from '../vocabulary.js';
 
 /** The server omits the key for a viewer. @param {{key?: string}} row */
 export const rowKey = ({ key }) => key === undefined ? t('(hidden)') : text(key);
@@ -19,7 +20,7 @@ export const lockSample = ({ database, count, rows }) => html`
 /** @param {string} gid @param {Schemas['ResourceView']} resource */
 export const resourceView = (gid, { type, id, application, client, locks }) => html`
   ${terms([
-    [t('Mode'), visible(type.toUpperCase())],
+    [t('Type'), typeName(type)],
     [t('Resource'), text(id)],
     [t('Application'), [text(application), detail(text(client))]],
     [t('Row locks'), locks && lockSample(locks)],

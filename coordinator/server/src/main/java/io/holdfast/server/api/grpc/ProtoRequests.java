@@ -150,7 +150,7 @@ final class ProtoRequests {
                         time("filter.toUnixMillis", filter.getToUnixMillis()),
                         filter.hasNeedsAttention() ? filter.getNeedsAttention() : null,
                         filter.hasPaused() ? filter.getPaused() : null, filter.getErrorContains(), filter.getTarget(),
-                        ProtoNames.anyKind(filter.getKind()), "", null),
+                        ProtoNames.anyKind(filter.getKind()), null, "", null, null),
                 from.getDryRun(), from.hasConfirmCount() ? from.getConfirmCount() : null, from.getCursor());
     }
 

@@ -12,6 +12,7 @@ import io.holdfast.core.Callback;
 import io.holdfast.core.Command;
 import io.holdfast.core.Command.OperatorAction;
 import io.holdfast.core.Payload;
+import io.holdfast.engine.TransactionType;
 import io.holdfast.engine.operations.ApiProblem;
 import io.holdfast.engine.operations.Beginning;
 import io.holdfast.engine.operations.Beginning.PolicyRequest;
@@ -48,8 +49,7 @@ final class RequestJson {
     static final Set<String> OPERATOR = Set.of("reason", "actor", "confirmGid", "force");
     static final Set<String> BATCH = Set.of("filter", "gids", "dryRun", "reason", "actor", "confirmCount", "cursor");
     static final Set<String> FILTER = Set.of("states", "mode", "from", "to", "needsAttention", "paused",
-            "heldAfterRestore",
-            "errorContains", "target", "kind", "cause");
+            "heldAfterRestore", "errorContains", "target", "kind", "type", "cause", "incident");
 
     private RequestJson() {
     }
@@ -244,8 +244,9 @@ final class RequestJson {
         return new BatchOrder.Filter(states, filter.oneOf("mode", Mode.class, true),
                 Times.parse("filter.from", filter.text("from")), Times.parse("filter.to", filter.text("to")),
                 filter.flag("needsAttention"), filter.flag("paused"), filter.text("errorContains"),
-                filter.text("target"), filter.oneOf("kind", TransactionKind.class, true), filter.text("cause"),
-                filter.flag("heldAfterRestore"));
+                filter.text("target"), filter.oneOf("kind", TransactionKind.class, true),
+                filter.oneOf("type", TransactionType.class, true), filter.text("cause"),
+                filter.flag("heldAfterRestore"), filter.flag("incident"));
     }
 
     static OperatorAction action(String text) {

@@ -8,6 +8,7 @@ import io.holdfast.api.State;
 import io.holdfast.api.TransactionKind;
 import io.holdfast.core.Attributes.Label;
 import io.holdfast.engine.Coordinator.ListQuery;
+import io.holdfast.engine.TransactionType;
 import io.holdfast.engine.operations.ApiProblem;
 import io.holdfast.engine.operations.Bounds;
 import io.holdfast.protocol.Answers;
@@ -22,7 +23,7 @@ import java.util.concurrent.CompletableFuture;
 /** {@code GET /api/v1/transactions}. */
 final class SearchHandler {
 
-    private static final Set<String> PARAMETERS = Set.of("state", "mode", "kind", "businessKey", "from", "to",
+    private static final Set<String> PARAMETERS = Set.of("state", "mode", "kind", "type", "businessKey", "from", "to",
             "needsAttention", "paused", "limit", "cursor", "order", "label", "target", "errorContains", "text", "trace",
             "tenant", "parent", "total", "cause", "participant", "incident", "heldAfterRestore");
 
@@ -42,7 +43,7 @@ final class SearchHandler {
                 fields.flag("needsAttention"), fields.flag("paused"), fields.text("cursor"),
                 fields.number("limit", Bounds.DEFAULT_PAGE, 1, Bounds.MAX_AT_ONCE),
                 fields.oneOf("order", Order.class) == Order.NEWEST, fields.oneOf("kind", TransactionKind.class),
-                fields.tenantPrefix(request.caller()));
+                fields.oneOf("type", TransactionType.class), fields.tenantPrefix(request.caller()));
         SearchFilter filter = new SearchFilter(fields.texts("label").stream().map(SearchHandler::label).toList(),
                 fields.text("target"), fields.text("errorContains"), fields.text("text"), fields.text("trace"),
                 fields.text("parent"), fields.text("cause"), fields.text("participant"), fields.flag("incident"),

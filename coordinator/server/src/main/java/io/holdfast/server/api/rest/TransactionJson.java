@@ -17,6 +17,7 @@ import io.holdfast.core.TransactionSpec;
 import io.holdfast.core.WorkflowStep;
 import io.holdfast.engine.Coordinator.PendingCall;
 import io.holdfast.engine.Coordinator.TransactionView;
+import io.holdfast.engine.TransactionType;
 import io.holdfast.engine.operations.Decisions;
 import io.holdfast.protocol.Answers;
 import io.holdfast.seata.translation.Incident;
@@ -25,8 +26,6 @@ import io.holdfast.server.api.Diagnosis;
 import io.holdfast.server.api.Secrets;
 import io.holdfast.server.api.rest.JsonBody.Names;
 import java.util.List;
-import java.util.Locale;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Transactions in the JSON of this interface; empty fields are left out. */
@@ -64,10 +63,9 @@ final class TransactionJson {
     static ObjectNode summary(Transaction transaction, List<PendingCall> calls) {
         ObjectNode json = common(transaction).put("branches", transaction.branches().size()).put("branchesDone",
                 Diagnosis.branchesDone(transaction));
-        if (transaction.hasResources() && Incident.of(transaction).isEmpty()) {
-            transaction.branches().stream().filter(branch -> !branch.isRefused())
-                    .map(branch -> Objects.requireNonNull(branch.resource()).type()).distinct()
-                    .forEach(type -> json.withArrayProperty("resourceTypes").add(type.name().toLowerCase(Locale.ROOT)));
+        if (transaction.hasResources() && !json.path("types").isEmpty()) {
+            // Existing clients read this field.
+            json.set("resourceTypes", json.get("types"));
         }
         Diagnosis diagnosis = Diagnosis.ofListed(transaction, calls);
         json.put("stateText", diagnosis.stateText());
@@ -80,6 +78,7 @@ final class TransactionJson {
     /** The fields that summary and view share. */
     private static ObjectNode common(Transaction transaction) {
         ObjectNode json = status(transaction);
+        TransactionType.of(transaction).stream().map(TransactionType::wireName).forEach(json.putArray("types")::add);
         json.put("wire", transaction.terms().attributes().wire());
         putTime(json, "createdAt", transaction.terms().createdWallMillis());
         putTime(json, "updatedAt", transaction.updatedWallMillis());
