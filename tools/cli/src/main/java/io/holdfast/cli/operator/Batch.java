@@ -115,6 +115,9 @@ final class Batch {
 
     private JsonNode send(List<String> gids, boolean dryRun) throws ClientException, InterruptedException {
         ObjectNode request = withoutFilter().put("dryRun", dryRun);
+        if (action.equals("settle")) {
+            request.put("confirmCount", gids.size());
+        }
         gids.forEach(request.putArray("gids")::add);
         return client.post(path, request);
     }

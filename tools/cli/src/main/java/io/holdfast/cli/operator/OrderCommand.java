@@ -128,6 +128,10 @@ abstract class OrderCommand implements Callable<Integer> {
         return gid != null;
     }
 
+    boolean isAboutIncidents() {
+        return filter.selectsIncidents();
+    }
+
     /** Called after the order was carried out. */
     void after(ServerClient client, String found) throws ClientException, InterruptedException {
     }

@@ -2,6 +2,7 @@ package io.holdfast.cli.operator;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.holdfast.cli.client.ClientException;
 import io.holdfast.cli.client.ServerClient;
 import io.holdfast.cli.client.TerminalText;
 import java.io.PrintWriter;
@@ -16,7 +17,8 @@ import picocli.CommandLine.Option;
         "Marks a transaction as manually settled. Calls to participants stop and their reservations"
                 + " remain; only row locks are released. This does not change the decision and cannot be undone.",
         "Requires --reason and a confirmation: --confirm for one transaction, --confirm-count for a"
-                + " filter, or the prompt in a terminal. With a filter, settles exactly the listed transactions, one at a time."}, mixinStandardHelpOptions = true)
+                + " filter, or the prompt in a terminal. With a filter, settles exactly the listed transactions, one at a time.",
+        "With --incidents, settles any number of incidents, which hold nothing."}, mixinStandardHelpOptions = true)
 final class TxSettleCommand extends OrderCommand {
 
     /** More than one person can check. */
@@ -74,7 +76,8 @@ final class TxSettleCommand extends OrderCommand {
 
     @Override
     List<String> warnings(Matches matches) {
-        return matches.warnings(action());
+        List<String> warnings = matches.warnings(action());
+        return isAboutIncidents() ? warnings.stream().distinct().toList() : warnings;
     }
 
     @Override
@@ -84,7 +87,7 @@ final class TxSettleCommand extends OrderCommand {
 
     @Override
     String tooMany(int count) {
-        return count <= MAX_AT_ONCE
+        return count <= MAX_AT_ONCE || isAboutIncidents()
                 ? ""
                 : count + " match, but at most " + MAX_AT_ONCE
                         + " can be settled at once; narrow the filter, for example with --target or --to";
@@ -93,7 +96,7 @@ final class TxSettleCommand extends OrderCommand {
     /** All of them, because operators should not confirm transactions that they have not seen. */
     @Override
     int shown(int count) {
-        return count <= MAX_AT_ONCE ? count : super.shown(count);
+        return count <= MAX_AT_ONCE && !isAboutIncidents() ? count : super.shown(count);
     }
 
     @Override
@@ -119,8 +122,10 @@ final class TxSettleCommand extends OrderCommand {
 
     @Override
     Batch.Done carryOut(ServerClient client, Batch batch, Batch.Found found, Matches matches, Consumer<String> told)
-            throws InterruptedException {
-        return new SettleEach(client, signed(), told).carryOut(matches.shown());
+            throws ClientException, InterruptedException {
+        return isAboutIncidents()
+                ? batch.carryOut(found)
+                : new SettleEach(client, signed(), told).carryOut(matches.shown());
     }
 
     @Override
