@@ -87,6 +87,7 @@ import java.time.InstantSource;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.locks.LockSupport;
@@ -315,6 +316,11 @@ public final class HttpServer implements AutoCloseable {
     public void monitor(RunningEngine engine) {
         health.start();
         monitoring.start(new Monitoring.Sources(engine::figures, engine::callHistory, engine.cluster()));
+    }
+
+    /** Adds the clients of Seata to the status of this node. */
+    public void monitorSeata(Supplier<Set<String>> applicationsWithoutAgent) {
+        monitoring.watchSeata(applicationsWithoutAgent);
     }
 
     /** Allows backups. Called before {@link #serve}. */

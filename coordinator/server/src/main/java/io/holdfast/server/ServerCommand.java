@@ -300,6 +300,9 @@ public final class ServerCommand implements Callable<Integer> {
                     readAgain(settings, server);
                 });
                 try (SeataServer seata = openSeata(settings, server, running, restores, resources, tracing, metrics)) {
+                    if (seata != null) {
+                        server.monitorSeata(seata::applicationsWithoutAgent);
+                    }
                     announce(settings, server);
                     watch.start();
                     branches.start(() -> running.figures().thenApply(figures -> figures.calls().branchBacklog()));

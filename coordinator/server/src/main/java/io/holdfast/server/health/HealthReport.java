@@ -11,24 +11,30 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** The results of all checks, and their JSON form. */
-public record HealthReport(Instant checkedAt, List<CheckResult> checks) {
+/**
+ * The results of all checks, and their JSON form.
+ *
+ * @param recommendations see {@link Recommendations}
+ */
+public record HealthReport(Instant checkedAt, List<CheckResult> checks, List<Finding> recommendations) {
 
     public HealthReport {
         checks = List.copyOf(checks);
+        recommendations = List.copyOf(recommendations);
     }
 
     /** A report in which no risk could be checked. */
     public static HealthReport unavailable(Instant now, String why) {
         return new HealthReport(now,
-                Arrays.stream(Risk.values()).map(risk -> CheckResult.of(risk).incomplete(why).build()).toList());
+                Arrays.stream(Risk.values()).map(risk -> CheckResult.of(risk).incomplete(why).build()).toList(),
+                List.of());
     }
 
     /** Replaces the results for the same risks. */
     public HealthReport with(List<CheckResult> results) {
         Map<String, CheckResult> byId = new LinkedHashMap<>();
         Stream.concat(checks.stream(), results.stream()).forEach(check -> byId.put(check.id(), check));
-        return new HealthReport(checkedAt, List.copyOf(byId.values()));
+        return new HealthReport(checkedAt, List.copyOf(byId.values()), recommendations);
     }
 
     /** See {@link ShellCommand#withServerOptions}. */
@@ -36,7 +42,7 @@ public record HealthReport(Instant checkedAt, List<CheckResult> checks) {
         return new HealthReport(checkedAt, checks.stream().map(check -> new CheckResult(check.id(), check.name(),
                 check.title(), check.status(),
                 check.findings().stream().map(one -> one.withServerOptions(options)).toList(),
-                check.omittedFindings(), check.notes())).toList());
+                check.omittedFindings(), check.notes())).toList(), recommendations);
     }
 
     public long count(CheckResult.Status status) {
@@ -54,6 +60,8 @@ public record HealthReport(Instant checkedAt, List<CheckResult> checks) {
             one.put("omittedFindings", check.omittedFindings());
             check.notes().forEach(one.putArray("notes")::add);
         }
+        ArrayNode advice = json.putArray("recommendations");
+        recommendations.forEach(finding -> write(finding, advice.addObject()));
         return json;
     }
 
@@ -69,7 +77,8 @@ public record HealthReport(Instant checkedAt, List<CheckResult> checks) {
      * Reads a server's report. A risk that it omits, or whose status is unknown to this build, is incomplete.
      */
     public static HealthReport fromJson(JsonNode json, Instant now) {
-        return unavailable(now, "The server did not report this risk.")
+        return new HealthReport(now, unavailable(now, "The server did not report this risk.").checks(),
+                json.path("recommendations").valueStream().map(HealthReport::readFinding).toList())
                 .with(json.path("checks").valueStream().map(HealthReport::readCheck).toList());
     }
 

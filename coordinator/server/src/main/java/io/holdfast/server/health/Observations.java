@@ -10,6 +10,7 @@ import io.holdfast.server.trace.TraceCoverage;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -42,7 +43,7 @@ record Observations(Instant now, Settings settings, boolean hasToken, boolean se
                 result.incomplete("The server could not read the data: " + e.getCause());
             }
             return result.build();
-        }).toList());
+        }).toList(), nodes.thenApply(Recommendations::of).exceptionally(_ -> List.of()).join());
     }
 
     private Consumer<CheckResult.Builder> check(Risk risk, Thresholds thresholds) {

@@ -15,14 +15,17 @@ import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.lang.management.ManagementFactory;
 import java.time.Instant;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /** Reports the status of this node. Thread-safe. */
 final class LocalNode {
 
     /** Shorter than the timeout of the node that asks, so that a stalled engine is not mistaken for a node that is down. */
     private static final long ENGINE_TIMEOUT_MILLIS = 1_500;
+    private static final int MAX_APPLICATIONS = 1_000;
 
     private final Lifecycle lifecycle;
     private final MeterRegistry registry;
@@ -32,6 +35,7 @@ final class LocalNode {
     private final Statistics statistics;
     private final boolean isPaused;
     private final boolean servesSeata;
+    private volatile Supplier<Set<String>> applicationsWithoutAgent = Set::of;
 
     LocalNode(Lifecycle lifecycle, MeterRegistry registry, LiveSettings settings, TokenUsage tokens, JwtVerifier jwt,
             Statistics statistics, ServerConfig config) {
@@ -45,6 +49,10 @@ final class LocalNode {
         this.statistics = statistics;
     }
 
+    void watchSeata(Supplier<Set<String>> applications) {
+        applicationsWithoutAgent = applications;
+    }
+
     CompletableFuture<ObjectNode> status(String id, CompletableFuture<EngineFigures> engine) {
         return engine.orTimeout(ENGINE_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS).handleAsync((figures, failure) -> {
             ObjectNode json = Answers.object().put("id", id).put("reachable", true).put("leader", lifecycle.leads())
@@ -52,6 +60,8 @@ final class LocalNode {
                             figures != null && lifecycle.phase() == Lifecycle.Phase.READY && lifecycle.hasLeader());
             putProcess(json);
             putSettings(json);
+            applicationsWithoutAgent.get().stream().limit(MAX_APPLICATIONS)
+                    .forEach(name -> json.withArrayProperty("applicationsWithoutAgent").add(name));
             if (figures == null) {
                 json.put("problem", "its engine has not started or does not respond");
             } else {

@@ -17,6 +17,7 @@ import io.holdfast.server.settings.LiveSettings;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -69,6 +70,10 @@ public final class Monitoring implements AutoCloseable {
         sources = engine;
         var unused = sampler.scheduleWithFixedDelay(() -> sample(engine), 0, Statistics.INTERVAL_SECONDS,
                 TimeUnit.SECONDS);
+    }
+
+    public void watchSeata(Supplier<Set<String>> applicationsWithoutAgent) {
+        local.watchSeata(applicationsWithoutAgent);
     }
 
     private void sample(Sources engine) {

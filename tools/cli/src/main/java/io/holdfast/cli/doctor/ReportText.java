@@ -28,6 +28,10 @@ public final class ReportText {
             }
             check.notes().forEach(note -> risksByNote.computeIfAbsent(note, _ -> new ArrayList<>()).add(check.id()));
         }
+        if (!report.recommendations().isEmpty()) {
+            lines.add("Recommended:");
+            report.recommendations().forEach(finding -> add(finding, lines));
+        }
         if (!risksByNote.isEmpty()) {
             lines.add("Not checked, or only in part:");
             risksByNote.forEach((note, risks) -> lines.add(heading(String.join(", ", risks), note)));
@@ -41,17 +45,19 @@ public final class ReportText {
 
     private static void addFindings(CheckResult check, List<String> lines) {
         lines.add(heading(check.id(), check.title()));
-        for (Finding finding : check.findings()) {
-            lines.add(INDENT + finding.subject() + ": " + finding.message());
-            lines.add(INDENT + finding.advice());
-            if (finding.command() != null) {
-                lines.add(INDENT + "  " + finding.command().text());
-            }
-            lines.add("");
-        }
+        check.findings().forEach(finding -> add(finding, lines));
         if (check.omittedFindings() > 0) {
             lines.addAll(List.of(INDENT + "and " + check.omittedFindings() + " more", ""));
         }
+    }
+
+    private static void add(Finding finding, List<String> lines) {
+        lines.add(INDENT + finding.subject() + ": " + finding.message());
+        lines.add(INDENT + finding.advice());
+        if (finding.command() != null) {
+            lines.add(INDENT + "  " + finding.command().text());
+        }
+        lines.add("");
     }
 
     private static String heading(String risks, String text) {

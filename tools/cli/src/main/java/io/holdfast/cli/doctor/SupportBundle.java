@@ -39,7 +39,7 @@ final class SupportBundle {
 
     SupportBundle(HealthReport report, ServerClient client) throws InterruptedException {
         HealthReport shared = new HealthReport(report.checkedAt(),
-                report.checks().stream().map(SupportBundle::shareable).toList());
+                report.checks().stream().map(SupportBundle::shareable).toList(), report.recommendations());
         files.put("report.json", shared.toJson().toPrettyString());
         files.put("report.txt", String.join("\n", ReportText.lines(shared)));
         for (String resource : RESOURCES) {

@@ -27,7 +27,7 @@ import picocli.CommandLine.Spec;
 /** Prints the health report, or checks a settings document. Changes nothing. */
 @Command(name = "doctor", mixinStandardHelpOptions = true, description = {
         "Reports operational risks and how to fix them. Read-only.",
-        "Exits with 1 if there is a finding or a check is incomplete."})
+        "Exits with 1 if there is a finding or a check is incomplete. Recommendations do not count."})
 public final class DoctorCommand implements Callable<Integer> {
 
     @Spec

@@ -441,6 +441,9 @@ export const CHINESE = {
   'The checks that ran found no risks.': '已执行的检查未发现风险。',
   '{0} of {1} checks passed at {2}.': '{1} 项检查中有 {0} 项通过，检查时间 {2}。',
   'Findings': '发现的风险',
+  'Recommendations': '建议',
+  "The agent is recommended for these applications, because it repairs defects of Seata's client.":
+    '建议为这些应用启用 Java agent，它可以修复 Seata 客户端的缺陷。',
   'Incomplete': '检查不完整',
   'Not checked': '未检查',
   'Passed': '已通过',

@@ -51,9 +51,10 @@ const HEADLINES = {
   'fence-mismatch': 'Instances of this branch use different fences.',
   'admin-token': 'A service has more privileges than it needs.',
   'row-locks': 'A rollback is blocked, or rows have been locked for long.',
+  'seata-agent': "The agent is recommended for these applications, because it repairs defects of Seata's client.",
 };
 
-/** @param {string} name of the check @param {HealthCheck['findings'][number]} finding */
+/** @param {string} name of the check or recommendation @param {HealthCheck['findings'][number]} finding */
 const findingView = (name, { subject, message, advice, command, usesServer }) => html`
   <div class="finding">
     <p><strong>${language() !== 'en' && name in HEADLINES ? rich('{0}: {1}', text(subject), t(HEADLINES[name])) : text(subject)}</strong></p>
@@ -77,6 +78,10 @@ const checkView = ({ id, name, title, status, findings, omittedFindings, notes }
 const group = (title, className, checks) => !checks.length ? nothing : html`
   <section><h2>${title}</h2><ul class="checks ${className}">${checks.map(checkView)}</ul></section>`;
 
+/** @param {HealthCheck['findings']} findings */
+const recommendationsView = findings => !findings.length ? nothing : html`
+  <section><h2>${t('Recommendations')}</h2>${findings.map(finding => findingView(finding.subject, finding))}</section>`;
+
 /** @param {number} found @param {number} incomplete */
 function headline(found, incomplete) {
   if (found) return rich(found === 1 ? '{0} check found a risk.' : '{0} checks found risks.', emphasized(found));
@@ -88,7 +93,7 @@ export function open(scope) {
   const report = scope.load(api.healthReport);
 
   /** @param {Get<'/api/v1/health-report'>} response */
-  function view({ checkedAt, checks }) {
+  function view({ checkedAt, checks, recommendations = [] }) {
     const [found, incomplete, skipped, clean] = ['found', 'incomplete', 'skipped', 'clean']
       .map(status => checks.filter(check => check.status === status));
     return html`
@@ -97,6 +102,7 @@ export function open(scope) {
         <button @click=${() => report.refresh()}>${report.loading ? t('Loading…') : t('Refresh')}</button>`)}
       ${group(t('Findings'), 'findings', found)}
       ${group(t('Incomplete'), 'incomplete', incomplete)}
+      ${recommendationsView(recommendations)}
       ${group(t('Not checked'), 'skipped', skipped)}
       ${group(t('Passed'), 'passed', clean)}`;
   }
