@@ -66,3 +66,24 @@ check('a blocked rollback is explained in Chinese', async (open, test) => {
   await visit(page, '#/locks', '.locks');
   await shows(page.locator('.locks'), '回滚受阻');
 });
+
+check('an AT transaction has its own type, and the agent is recommended', async (open, test) => {
+  const client = await seataClient('warehouse', DATABASE);
+  test.after(client.close);
+  const xid = await client.lock('shelf:1');
+  for (const [locale, type, recommendations] of [['en-US', 'Type', 'Recommendations'], ['zh-CN', '类型', '建议']]) {
+    const page = await open('#/transactions', { locale });
+    const row = page.getByRole('row').filter({ hasText: xid });
+    const filter = page.getByRole('group', { name: type });
+    await row.waitFor();
+    await filter.getByRole('link', { name: 'TCC', exact: true }).click();
+    await row.waitFor({ state: 'detached' });
+    await filter.getByRole('link', { name: 'AT', exact: true }).click();
+    await row.getByRole('cell', { name: 'AT', exact: true }).waitFor();
+    await visit(page, transactionPage(xid));
+    await page.locator('.facts').getByText('AT', { exact: true }).waitFor();
+    await visit(page, '#/health', '.checks');
+    await shows(page.locator('main'), recommendations, 'seata-agent', 'warehouse');
+    assert.deepEqual(await inspect(page, `recommendations ${locale}`), []);
+  }
+});

@@ -47,7 +47,7 @@ public final class Consequences {
     }
 
     static boolean mayBeUnsafe(OperatorAction action) {
-        return action == OperatorAction.CANCEL || action == OperatorAction.RETRY || action == OperatorAction.RESUME;
+        return action == OperatorAction.CANCEL || action == OperatorAction.RESUME;
     }
 
     /** Why the command must be forced; empty if it need not be. */
@@ -232,6 +232,12 @@ public final class Consequences {
     }
 
     private void settle(Transaction transaction, Notices notices) {
+        if (Incident.of(transaction).isPresent()) {
+            notices.add(Type.INCIDENT_NOT_REPAIRED);
+            deletedPayloads(transaction, notices);
+            notices.add(Type.IRREVERSIBLE);
+            return;
+        }
         notices.add(Type.CALLS_STOP);
         Decision decision = Decisions.of(transaction);
         notices.add(decision == null
@@ -246,14 +252,18 @@ public final class Consequences {
             ManualRepair.describe(transaction, notices);
         }
         unreversed(transaction, notices);
+        deletedPayloads(transaction, notices);
+        notices.addIf(transaction.state() != State.TRYING && !transaction.isRejectedMessage(), Type.CALLS_IN_PROGRESS);
+        notices.add(Type.CHILDREN_CONTINUE);
+        notices.add(Type.IRREVERSIBLE);
+    }
+
+    private static void deletedPayloads(Transaction transaction, Notices notices) {
         boolean keepsPayloads = PayloadsAtEnd.areKept(transaction);
         for (Branch branch : transaction.branches()) {
             if ((branch.payloadBytes() > 0 && !keepsPayloads) || branch.tryResultBytes() > 0) {
                 notices.add(Type.PAYLOADS_DELETED, branch.branchId());
             }
         }
-        notices.addIf(transaction.state() != State.TRYING && !transaction.isRejectedMessage(), Type.CALLS_IN_PROGRESS);
-        notices.add(Type.CHILDREN_CONTINUE);
-        notices.add(Type.IRREVERSIBLE);
     }
 }

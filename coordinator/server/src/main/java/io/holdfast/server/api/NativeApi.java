@@ -109,7 +109,7 @@ public final class NativeApi {
         boolean cancels = command.action() == OperatorAction.CANCEL;
         boolean mayBeUnsafe = Consequences.mayBeUnsafe(command.action());
         if (force && !mayBeUnsafe) {
-            throw ApiProblem.field("force", "given", "only with the actions cancel, retry and resume");
+            throw ApiProblem.field("force", "given", "only with the actions cancel and resume");
         }
         if (!mayBeUnsafe || force) {
             return execute(coordinator, gid, command, confirmGid);

@@ -169,18 +169,12 @@ public record Notice(Type type, List<String> subjects) {
                 "First repair the rows in one database transaction: delete the record in undo_log, and only if that has "
                         + "deleted one, reverse the change from its before image to its after image, and keep the other write. "
                         + "Without a repair, the rollback is blocked again, "
-                        + "or without the agent skipped if the rows happen to equal their before image. Blocked branches"),
+                        + "or skipped if the rows happen to equal their before image. Blocked branches"),
         RETRIES_BLOCKED_COMMIT(Severity.WARNING,
                 "A retry does not restore lost writes. It helps only if the database has the prepared "
                         + "transaction again. Blocked branches"),
         STAYS_BLOCKED(Severity.INFO,
                 "These branches stay blocked until an operator retries or settles the transaction"),
-        ESCAPED_WRITES(Severity.UNSAFE,
-                "The state machine is compensated and the rollback completes. Writes that followed the state machine "
-                        + "were outside the transaction, so undo them first"),
-        EARLY_RECOVERY(Severity.UNSAFE,
-                "The application is told to recover the state machine now, even before its timeout. This can "
-                        + "compensate a state machine that is still running or has succeeded, or continue one that is partly compensated"),
         KEEPS_LOCKS(Severity.WARNING,
                 "Pausing releases no row locks, and suspends the rollback that would release them. Other "
                         + "transactions cannot write the locked rows"),

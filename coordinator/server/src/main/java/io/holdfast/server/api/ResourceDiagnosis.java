@@ -128,20 +128,18 @@ final class ResourceDiagnosis {
         if (transaction.isPaused()) {
             return "The state machine is not recovered until an operator resumes the transaction, but it can still run and end.";
         }
-        if (Objects.requireNonNull(machine).direction() == RecoveryDirection.AFTER_TIMEOUT) {
-            return "The state machine can still report its end. By default, its timeout only flags the transaction, and an"
-                    + " operator must check it and force a retry.";
-        }
         String when = callback == null
                 ? "when the timeout expires"
                 : callback.nextAttemptInMillis() == 0
                         ? "now"
                         : "in " + Durations.describe(callback.nextAttemptInMillis());
-        return "The coordinator asks the application " + when + " to "
-                + (machine.direction() == RecoveryDirection.BACKWARD
-                        ? "compensate the state machine, and retries until it has ended."
-                        : "continue the state machine. By default, an operator must force this after half its timeout or"
-                                + " the failure of a node.");
+        String recovery = switch (Objects.requireNonNull(machine).direction()) {
+            case AFTER_TIMEOUT -> "recover";
+            case FORWARD -> "continue";
+            case BACKWARD -> "compensate";
+        };
+        return "The coordinator asks the application " + when + " to " + recovery
+                + " the state machine, and retries until it has ended.";
     }
 
     /** Whether the branch is known to have no lock or reservation. */
@@ -149,7 +147,7 @@ final class ResourceDiagnosis {
         return switch (resourceOf(branch).type()) {
             case AT -> branch.locks().rows().isEmpty();
             case XA -> isReadOnly(branch);
-            case TCC, SAGA -> false;
+            case TCC, SAGA -> isIncident;
         };
     }
 
@@ -160,7 +158,7 @@ final class ResourceDiagnosis {
         }
         if (isReadOnly(branch)) {
             return Optional.of(branch.isRefused()
-                    ? "refused or vetoed; the log of its client or the leader names the reason"
+                    ? "refused by an earlier release, which prevents the commit"
                     : "read-only; nothing to complete");
         }
         Operation operation = branch.backward() == Progress.IDLE ? Operation.CONFIRM : Operation.CANCEL;

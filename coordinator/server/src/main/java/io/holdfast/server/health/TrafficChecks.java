@@ -39,10 +39,7 @@ final class TrafficChecks {
                                 + " holdfast tx resume. See \"After a restore\" in docs/operations/backup.md.",
                         ShellCommand.holdfast("tx", "list", "--held"));
             } else if (cause.waitsFor() == Overview.Party.REPAIR) {
-                result.find("blocked", "Blocked transactions, rejected messages or incidents: " + cause.count()
-                        + ". The oldest is " + cause.oldest().gid() + "." + incidentOf(cause),
-                        "Check and repair the data of each, as its report describes. The command shows the oldest.",
-                        ShellCommand.holdfast("tx", "show", cause.oldest().gid()));
+                needRepair(cause, result);
             } else if (count > 0 && cause.waitsFor() != Overview.Party.OPERATOR) {
                 byTarget.merge(cause.target(), count, Long::sum);
             }
@@ -61,11 +58,21 @@ final class TrafficChecks {
         }
     }
 
-    /** Other errors can contain the response of a participant. */
-    private static String incidentOf(Overview.Cause cause) {
-        return Incident.all().stream()
+    private static void needRepair(Overview.Cause cause, CheckResult.Builder result) {
+        String oldest = cause.count() + ". The oldest is " + cause.oldest().gid() + ".";
+        ShellCommand show = ShellCommand.holdfast("tx", "show", cause.oldest().gid());
+        // Only the error of an incident is quoted. Others can contain the response of a participant.
+        Incident.all().stream()
                 .filter(incident -> !cause.error().isEmpty() && incident.advice().startsWith(cause.error()))
-                .findFirst().map(incident -> " Cause: " + incident.advice() + ".").orElse("");
+                .findFirst().ifPresentOrElse(
+                        incident -> result.find("blocked",
+                                "Incidents: " + oldest + " Cause: " + incident.advice() + ".",
+                                "The command shows the oldest. After the review, close them all with"
+                                        + " holdfast tx settle --incidents --reason TEXT.",
+                                show),
+                        () -> result.find("blocked", "Blocked transactions or rejected messages: " + oldest,
+                                "Check and repair the data of each, as its report describes. The command shows the oldest.",
+                                show));
     }
 
     private static void needAttention(String target, long count, CheckResult.Builder result) {

@@ -127,7 +127,7 @@ class ResourceViewsTest {
 
     @Test
     void incidentIsNotDescribedAsARollback() {
-        knows(apply(begin("g"), incident("g", new Incident("FAILED_AT_BRANCH")), ROLL_BACK), NO_CLIENT);
+        knows(apply(incident("g", new Incident("FAILED_AT_BRANCH"))), NO_CLIENT);
         JsonNode json = show();
 
         assertThat(json.path("incident").asBoolean()).isTrue();
@@ -154,7 +154,7 @@ class ResourceViewsTest {
     void stateMachineIsRecoveredByItsApplicationAndNeverRolledBack() {
         apply(beginMachine("g"), at("g", "1", "stock:1"));
         assertThat(show().path("whyStuck").asText()).contains("end of its state machine");
-        assertThat(types(show(), "/consequences/retry")).containsExactly("early_recovery");
+        assertThat(types(show(), "/consequences/retry")).containsExactly("calls_now");
         assertThat(types(show(), "/consequences/settle")).contains("never_recovered", "update_fences")
                 .doesNotContain("ask_owner");
 

@@ -43,9 +43,9 @@ public final class SeataCommands {
                         RecoveryDirection.AFTER_TIMEOUT));
     }
 
-    private static Command begin(String gid, long deadlineMillis, KindTerms terms) {
+    private static Command begin(String gid, long deadlineMillis, KindTerms terms, BranchSpec... branches) {
         return new Command.Begin(gid, Mode.TCC, deadlineMillis, new CallPolicy(15_000, 500, 30_000, 1_000, 0),
-                SagaOrder.SEQUENTIAL, Attributes.NONE.over("seata"), List.of()).as(terms);
+                SagaOrder.SEQUENTIAL, Attributes.NONE.over("seata"), List.of(branches)).as(terms);
     }
 
     /** An AT branch that waits for its rows, each given as {@code TABLE:KEY}. */
@@ -59,10 +59,14 @@ public final class SeataCommands {
     }
 
     public static Command incident(String gid, Incident incident) {
-        return enlist(gid, incident.name(), ResourceType.TCC, RowLocks.NONE);
+        BranchSpec branch = new BranchSpec(incident.name(), incident.address(), incident.address(), Payload.EMPTY);
+        return begin(gid, 0,
+                KindTerms.Managed.ofIncident(new Resource(ResourceType.TCC, DATABASE, CLIENT, RowLocks.NONE, false), true),
+                branch);
     }
 
-    public static Command veto(String gid, String branchId) {
+    /** As an earlier release has stored it. */
+    public static Command refusal(String gid, String branchId) {
         return new Command.Enlist(gid, new BranchSpec(branchId, "", "", Payload.EMPTY),
                 new Resource(ResourceType.AT, "(refused)", CLIENT, RowLocks.NONE, true), 0);
     }

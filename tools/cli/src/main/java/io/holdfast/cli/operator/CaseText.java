@@ -14,7 +14,6 @@ import java.util.List;
 final class CaseText {
 
     private static final int MAX_ERROR_CHARS = 100;
-    private static final String NESTED_MACHINE_BRANCH = "-1";
     /** The limit of a dry run's answer. */
     private static final int MANY = 1_000;
 
@@ -286,9 +285,9 @@ final class CaseText {
         if (transaction.path("paused").asBoolean()) {
             command("resume", "",
                     (transaction.path("heldAfterRestore").asBoolean() ? "release it" : "resume calls to participants")
-                            + forceHint("resume"));
+                            + forceHint());
         } else if (isBlocked() || alike >= 0 && !isServerPaused()) {
-            command("retry", "", whenToRetry() + forceHint("retry"));
+            command("retry", "", whenToRetry());
         }
         Notices.warnings(transaction, transaction.path("paused").asBoolean() ? "resume" : "retry")
                 .forEach(warning -> lines.add("      " + warning));
@@ -316,8 +315,8 @@ final class CaseText {
     }
 
     /** The option is not part of the suggested command, so that nobody copies it without reading the warning. */
-    private String forceHint(String action) {
-        return text("wire").equals("seata") && Notices.isUnsafe(transaction, action)
+    private String forceHint() {
+        return text("wire").equals("seata") && Notices.isUnsafe(transaction, "resume")
                 ? "; the warning below requires --force"
                 : "";
     }
@@ -326,17 +325,13 @@ final class CaseText {
         return transaction.path("blocked").asBoolean();
     }
 
-    private boolean hasNestedMachine() {
-        return transaction.path("branches").findValuesAsText("branchId").contains(NESTED_MACHINE_BRANCH);
-    }
-
     private String whenToRetry() {
         if (isBlocked()) {
             return "retry the blocked branches, once their data is repaired";
         }
         if (text("wire").equals("seata")) {
-            return isPrepared() || !Notices.warnings(transaction, "retry").isEmpty() && hasNestedMachine()
-                    ? "recover the state machine now, after checking its tables"
+            return isPrepared()
+                    ? "ask the application now to recover the state machine, which must no longer be running"
                     : "retry now, once a Seata client with the resource is connected and working";
         }
         return isPrepared()

@@ -45,7 +45,7 @@ record Matches(int count, List<JsonNode> shown) {
         Table table = new Table("GID", "STATE", "DECISION", "STILL RESERVED", "TYPE");
         for (JsonNode one : shown) {
             table.row(Words.text(one, "gid"), Words.orNothing(Words.text(one, "stateText")),
-                    Words.orNothing(decision(one)), Words.orNothing(String.join(", ", held(one))),
+                    Words.decision(one), Words.orNothing(String.join(", ", held(one))),
                     Words.type(one));
         }
         table.lines().forEach(line -> lines.add(INDENT + line));
@@ -57,12 +57,6 @@ record Matches(int count, List<JsonNode> shown) {
 
     List<String> warnings(String action) {
         return shown.stream().flatMap(one -> Notices.warnings(one, action).stream()).toList();
-    }
-
-    private static String decision(JsonNode transaction) {
-        return transaction.has("state") && !transaction.has("decision")
-                ? "undecided"
-                : Words.text(transaction, "decision");
     }
 
     /** Ids of the branches that are neither confirmed nor released. */

@@ -19,8 +19,8 @@ final class ResourceText {
     static List<String> lines(JsonNode branch) {
         JsonNode resource = branch.path("resource");
         List<String> lines = new ArrayList<>();
-        String subject = isRefusal(branch)
-                ? "a refusal or veto, from "
+        String subject = branch.path("refused").asBoolean()
+                ? "a refusal, for "
                 : Words.text(resource, "type").toUpperCase(Locale.ROOT) + " " + Words.text(resource, "id")
                         + ", registered by ";
         lines.add("  " + Words.text(branch, "branchId") + ": " + subject + client(resource));
@@ -28,11 +28,6 @@ final class ResourceText {
             lines.add("      locks " + rows(resource.path("locks")));
         }
         return lines;
-    }
-
-    /** Such a branch only prevents the commit, and its type can differ from the mode of its client. */
-    static boolean isRefusal(JsonNode branch) {
-        return branch.path("refused").asBoolean();
     }
 
     /** The only branch of an incident names it, and calls no participant. */

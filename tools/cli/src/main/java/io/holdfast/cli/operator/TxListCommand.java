@@ -170,8 +170,7 @@ final class TxListCommand implements Callable<Integer> {
         for (JsonNode one : summaries.found()) {
             table.row(one.path("needsAttention").asBoolean() ? "!" : "", Words.text(one, "gid"),
                     Words.type(one), Words.orNothing(Words.ago(one, "createdAt", now)), Words.text(one, "stateText"),
-                    decision(one),
-                    Words.clipped(waitsFor(one), MAX_WAITS_CHARS));
+                    Words.decision(one), Words.clipped(waitsFor(one), MAX_WAITS_CHARS));
         }
         table.lines().forEach(out::println);
         if (summaries.more()) {
@@ -179,13 +178,6 @@ final class TxListCommand implements Callable<Integer> {
                     "Showing only the " + firstOnes() + summaries.found().size()
                             + ". Use --limit N to show more, or --group to count them by problem.");
         }
-    }
-
-    private static String decision(JsonNode one) {
-        if (one.path("incident").asBoolean()) {
-            return Words.NOTHING;
-        }
-        return one.has("decision") ? Words.text(one, "decision") : "undecided";
     }
 
     private static String waitsFor(JsonNode one) {

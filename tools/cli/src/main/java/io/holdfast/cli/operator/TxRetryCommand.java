@@ -1,16 +1,12 @@
 package io.holdfast.cli.operator;
 
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
 
 /** {@code holdfast tx retry}. */
 @Command(name = "retry", description = {
         "Retries pending calls immediately, without waiting for the backoff. Also retries blocked Seata branches.",
         "Acts on one transaction or on all that match a filter. A filter requires confirmation or --yes."}, mixinStandardHelpOptions = true)
 final class TxRetryCommand extends HarmlessOrder.Calling {
-
-    @Option(names = "--force", description = "Recovers the state machine of one Seata transaction although this can leave data inconsistent.")
-    private boolean force;
 
     TxRetryCommand(Prompt prompt) {
         super(prompt);
@@ -19,10 +15,5 @@ final class TxRetryCommand extends HarmlessOrder.Calling {
     @Override
     String action() {
         return "retry";
-    }
-
-    @Override
-    boolean isForced() {
-        return force;
     }
 }

@@ -76,8 +76,10 @@ final class TxSettleCommand extends OrderCommand {
 
     @Override
     List<String> warnings(Matches matches) {
-        List<String> warnings = matches.warnings(action());
-        return isAboutIncidents() ? warnings.stream().distinct().toList() : warnings;
+        // The first incident stands for all.
+        return isAboutIncidents() && !matches.shown().isEmpty()
+                ? Notices.warnings(matches.shown().getFirst(), action())
+                : matches.warnings(action());
     }
 
     @Override

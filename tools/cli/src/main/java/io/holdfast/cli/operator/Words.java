@@ -68,6 +68,14 @@ final class Words {
                 transaction.path("types").valueStream().map(JsonNode::asText).collect(Collectors.joining("+"))));
     }
 
+    /** An incident is stored as cancelled, but decides nothing. A transaction that is no longer known has no state. */
+    static String decision(JsonNode transaction) {
+        if (transaction.path("incident").asBoolean() || !transaction.has("state")) {
+            return NOTHING;
+        }
+        return transaction.has("decision") ? text(transaction, "decision") : "undecided";
+    }
+
     static String orNothing(String text) {
         return text.isEmpty() ? NOTHING : text;
     }

@@ -8,7 +8,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.api.Decision;
 import io.holdfast.core.Command;
+import io.holdfast.engine.Participants.Call;
 import io.holdfast.engine.Participants.Result;
+import io.holdfast.engine.Participants.Trouble;
 import io.holdfast.seata.translation.Incident;
 import io.holdfast.server.RunningEngine;
 import io.holdfast.server.config.ConfigLoader;
@@ -24,6 +26,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -36,6 +39,8 @@ import picocli.CommandLine;
 @Timeout(120)
 class BlockedRollbackTest {
 
+    private static final Incident RETRIED_WRITE = new Incident("RETRIED_WRITE");
+
     private final AtomicBoolean isRestored = new AtomicBoolean();
     private final AtomicBoolean isSuspended = new AtomicBoolean();
     private RunningEngine engine;
@@ -45,13 +50,19 @@ class BlockedRollbackTest {
     @BeforeEach
     void start(@TempDir Path data) throws Exception {
         engine = Nodes.start(ConfigLoader.load(null, Map.of(Setting.DATA, List.of(data.toString()))),
-                (call, whenDone) -> whenDone
-                        .accept(isRestored.get() ? new Result.Success(false) : new Result.Failure(FOREIGN_WRITE)));
+                (call, whenDone) -> whenDone.accept(resultOf(call)));
         server = TestServer.starting(null);
         server.server.seataStatus().start(() -> CompletableFuture.completedFuture(isSuspended.get()));
         server.server.serve(engine.coordinator(), registry -> {
         });
         tx = new TxRun("--server", server.server.url());
+    }
+
+    private Result resultOf(Call call) {
+        if (Character.isLetter(call.branchId().charAt(0))) {
+            return new Result.Unknown(Trouble.UNEXPECTED_ANSWER, new Incident(call.branchId()).advice());
+        }
+        return isRestored.get() ? new Result.Success(false) : new Result.Failure(FOREIGN_WRITE);
     }
 
     @AfterEach
@@ -62,8 +73,7 @@ class BlockedRollbackTest {
 
     @Test
     void incidentIsListedWithoutADecision() {
-        submit(begin("doubt"), SeataCommands.incident("doubt", new Incident("RETRIED_WRITE")),
-                new Command.Conclude("doubt", Decision.CANCEL));
+        submit(SeataCommands.incident("doubt", RETRIED_WRITE));
 
         assertThat(run(0, "list")).contains("awaits a review", "an operator").doesNotContain("cancel");
         assertThat(run(0, "show doubt")).contains("Incident RETRIED_WRITE of " + DATABASE, "from shop")
@@ -72,17 +82,35 @@ class BlockedRollbackTest {
 
     @Test
     void listSelectsOrOmitsIncidents() {
-        submit(begin("doubt"), SeataCommands.incident("doubt", new Incident("RETRIED_WRITE")), begin("order"));
+        submit(SeataCommands.incident("doubt", RETRIED_WRITE), begin("order"));
 
         assertThat(run(0, "list --incidents")).contains("doubt").doesNotContain("order");
         assertThat(run(0, "list --incidents=false")).contains("order").doesNotContain("doubt");
     }
 
     @Test
-    void vetoIsNotShownAsAnAtBranch() {
-        submit(begin("order"), SeataCommands.xa("order", "1"), SeataCommands.veto("order", "2"));
+    void oneCommandSettlesAnyNumberOfIncidentsAndNothingElse() {
+        int count = Integer.getInteger("holdfast.incidents", 2_001);
+        for (int from = 0; from < count; from += Batch.MAX_AT_ONCE) {
+            IntStream.range(from, Math.min(from + Batch.MAX_AT_ONCE, count))
+                    .mapToObj(i -> engine.coordinator().submit(SeataCommands.incident("doubt-" + i, RETRIED_WRITE)))
+                    .toList().forEach(CompletableFuture::join);
+        }
+        submit(SeataCommands.incident("restore", Incident.RESTORED_BACKUP), begin("order"));
 
-        assertThat(run(0, "show order")).contains("(xa)", "2: a refusal or veto, from shop");
+        assertThat(run(2, "settle --incidents --reason reviewed")).contains("add --confirm-count " + count);
+        assertThat(run(0, "settle --incidents --reason reviewed --confirm-count " + count))
+                .contains(count + " settled", "Review each one separately: restore").doesNotContain("cancel", "RETRIED_WRITE");
+
+        assertThat(run(0, "list")).contains("restore", "order").doesNotContain("doubt");
+        assertThat(run(0, "show doubt-0")).contains("Incident RETRIED_WRITE", "reviewed");
+    }
+
+    @Test
+    void storedRefusalIsNotShownAsAnAtBranch() {
+        submit(begin("order"), SeataCommands.xa("order", "1"), SeataCommands.refusal("order", "2"));
+
+        assertThat(run(0, "show order")).contains("(xa)", "2: a refusal, for shop");
         submit(new Command.Conclude("order", Decision.CANCEL));
         assertThat(run(0, "show order")).contains("0 of 1 rolled back");
     }

@@ -319,7 +319,7 @@ class TxCommandTest {
         assertThat(tx.types("1").run("settle", "--kind", "message", "--reason", "r")).as(tx.err()).isZero();
 
         assertThat(server.coordinator.listQueries()).extracting(ListQuery::kind).containsOnly(TransactionKind.MESSAGE);
-        assertThat(tx.seenWhenAsked()).contains("KIND", "Warning for g1", "never delivered");
+        assertThat(tx.seenWhenAsked()).contains("TYPE", "Warning for g1", "never delivered");
         assertThat(tx.out()).contains("g1: settled (message)");
     }
 

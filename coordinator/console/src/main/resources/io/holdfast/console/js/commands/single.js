@@ -20,10 +20,8 @@ const COMMANDS = /** @type {const} */ ({
 });
 
 /** @param {keyof typeof COMMANDS} action */
-const forceLabel = action => {
-  if (action === 'retry') return t('Retry anyway. I have checked the data.');
-  return action === 'resume' ? t('Resume anyway. I have checked the data.') : t('Cancel anyway. I will repair the data myself.');
-};
+const forceLabel = action =>
+  action === 'resume' ? t('Resume anyway. I have checked the data.') : t('Cancel anyway. I will repair the data myself.');
 
 /**
  * @param {keyof typeof COMMANDS} action

@@ -113,7 +113,6 @@ export const CHINESE = {
   'Cancel transaction': '取消事务',
   'Settle {0} by hand?': '人工结束 {0}？',
   'Resume anyway. I have checked the data.': '仍要恢复，我已检查数据。',
-  'Retry anyway. I have checked the data.': '仍要重试，我已检查数据。',
   'Cancel anyway. I will repair the data myself.': '仍要取消，我会自行修复数据。',
   'All of them have finished, but not all were confirmed.': '已全部结束，但并非全部确认成功。',
   'All of them were confirmed.': '已全部确认。',
