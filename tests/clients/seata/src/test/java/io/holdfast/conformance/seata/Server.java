@@ -28,14 +28,21 @@ final class Server implements Endpoint, AutoCloseable {
     private static final HttpClient HTTP = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private static final ObjectMapper JSON = new ObjectMapper();
 
+    /** @param options added to the {@code server} command */
+    record Release(String classPath, List<String> options) {
+        static final Release CURRENT = new Release(Workspace.SERVER_LIBRARIES.resolve("*").toString(), List.of());
+    }
+
     private final OwnSite site = OwnSite.create("seata");
     private final int seataPort = FreePort.choose();
     private final int apiPort;
     private final Path configuration;
     private Path log = Workspace.newLog("server");
+    private Release release;
     private Process process;
 
-    private Server(int apiPort, String yaml) throws IOException {
+    private Server(Release release, int apiPort, String yaml) throws IOException {
+        this.release = release;
         this.apiPort = apiPort;
         configuration = Files.writeString(site.directory().resolve("holdfast.yaml"), yaml.isEmpty() ? "{}" : yaml);
         process = launch(configuration);
@@ -43,7 +50,11 @@ final class Server implements Endpoint, AutoCloseable {
 
     /** Returns before the server is ready. */
     static Server launch(String yaml) throws IOException {
-        return new Server(FreePort.choose(), yaml);
+        return new Server(Release.CURRENT, FreePort.choose(), yaml);
+    }
+
+    static Server launch(Release release) throws IOException {
+        return new Server(release, FreePort.choose(), "");
     }
 
     /** Uses the default settings. */
@@ -53,6 +64,10 @@ final class Server implements Endpoint, AutoCloseable {
 
     /** The id of each node is {@code n} and its index. */
     static List<Server> launchCluster(int size) throws IOException {
+        return launchCluster(Release.CURRENT, size);
+    }
+
+    static List<Server> launchCluster(Release release, int size) throws IOException {
         List<Integer> ports = new ArrayList<>();
         StringBuilder members = new StringBuilder();
         for (int i = 0; i < size; i++) {
@@ -62,23 +77,25 @@ final class Server implements Endpoint, AutoCloseable {
         }
         List<Server> nodes = new ArrayList<>();
         for (int i = 0; i < size; i++) {
-            nodes.add(new Server(ports.get(i), "cluster:\n  node: n" + i + "\n  members:\n" + members));
+            nodes.add(new Server(release, ports.get(i), "cluster:\n  node: n" + i + "\n  members:\n" + members));
         }
         return nodes;
     }
 
     private Process launch(Path file) throws IOException {
-        return run(log, "server", "--config", file.toString(), "--data", data().toString(), "--port",
-                Integer.toString(apiPort), "--seata", Integer.toString(seataPort));
+        List<String> arguments = new ArrayList<>(List.of("server", "--config", file.toString(), "--data",
+                data().toString(), "--port", Integer.toString(apiPort), "--seata", Integer.toString(seataPort)));
+        arguments.addAll(release.options());
+        return run(log, arguments.toArray(String[]::new));
     }
 
     private Path data() {
         return site.directory().resolve("data");
     }
 
-    private static Process run(Path output, String... arguments) throws IOException {
+    private Process run(Path output, String... arguments) throws IOException {
         List<String> command = new ArrayList<>(
-                List.of("-cp", Workspace.SERVER_LIBRARIES.resolve("*").toString(), "io.holdfast.cli.Holdfast"));
+                List.of("-cp", release.classPath(), "io.holdfast.cli.Holdfast"));
         command.addAll(List.of(arguments));
         return Workspace.start(Workspace.java(command).redirectErrorStream(true).redirectOutput(output.toFile()));
     }
@@ -169,6 +186,14 @@ final class Server implements Endpoint, AutoCloseable {
         killAndRestart();
     }
 
+    /** Stops it, and starts the current build on its data. */
+    void upgrade() throws IOException {
+        stop().join();
+        release = Release.CURRENT;
+        revive();
+        awaitReady();
+    }
+
     void killAndRestart() throws IOException, InterruptedException {
         kill();
         revive();
@@ -193,8 +218,15 @@ final class Server implements Endpoint, AutoCloseable {
 
     /** Returns the output of {@code holdfast tx show}. */
     String show(String gid) throws IOException, InterruptedException {
-        Path output = Workspace.newLog("show");
-        assertThat(run(output, "tx", "show", gid, "--server", "http://127.0.0.1:" + apiPort).waitFor()).isZero();
+        return command("tx", "show", gid);
+    }
+
+    /** Runs a {@code holdfast} command against this server, and returns its output. It must succeed. */
+    String command(String... arguments) throws IOException, InterruptedException {
+        Path output = Workspace.newLog(arguments[0]);
+        List<String> all = new ArrayList<>(List.of(arguments));
+        all.addAll(List.of("--server", "http://127.0.0.1:" + apiPort));
+        assertThat(run(output, all.toArray(String[]::new)).waitFor()).as(Files.readString(output)).isZero();
         return Files.readString(output);
     }
 
