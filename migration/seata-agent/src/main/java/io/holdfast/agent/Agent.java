@@ -1,7 +1,9 @@
 package io.holdfast.agent;
 
+import io.holdfast.agent.fence.FenceCleanup;
 import io.holdfast.agent.hook.Installation;
 import io.holdfast.agent.hook.Repair;
+import io.holdfast.agent.saga.SharedExpressions;
 import java.lang.instrument.Instrumentation;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,6 +29,8 @@ public final class Agent {
     private static List<Repair> repairs() {
         List<Repair> repairs = new ArrayList<>();
         repairs.add(Announcement.repair());
+        repairs.add(FenceCleanup.repair());
+        repairs.add(SharedExpressions.repair());
         return repairs;
     }
 }

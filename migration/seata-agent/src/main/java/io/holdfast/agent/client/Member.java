@@ -47,7 +47,8 @@ public final class Member {
         return method(name, method -> method.getParameterCount() == parameterCount);
     }
 
-    private static Member method(String name, Predicate<Method> signature) {
+    /** For an overload that the number of its parameters does not determine. */
+    public static Member method(String name, Predicate<Method> signature) {
         return new Member(name, type -> {
             Method method = findMethod(type, each -> each.getName().equals(name) && signature.test(each));
             return method == null ? null : adapt(MethodHandles.lookup().unreflect(open(method)), method.getModifiers());
