@@ -4,6 +4,9 @@ import io.holdfast.agent.fence.FenceCleanup;
 import io.holdfast.agent.hook.Installation;
 import io.holdfast.agent.hook.Repair;
 import io.holdfast.agent.saga.SharedExpressions;
+import io.holdfast.agent.xa.DriverAdapters;
+import io.holdfast.agent.xa.RowLimits;
+import io.holdfast.agent.xa.XaTransactions;
 import java.lang.instrument.Instrumentation;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,6 +32,9 @@ public final class Agent {
     private static List<Repair> repairs() {
         List<Repair> repairs = new ArrayList<>();
         repairs.add(Announcement.repair());
+        repairs.add(XaTransactions.repair());
+        repairs.add(DriverAdapters.repair());
+        repairs.add(RowLimits.repair());
         repairs.add(FenceCleanup.repair());
         repairs.add(SharedExpressions.repair());
         return repairs;
