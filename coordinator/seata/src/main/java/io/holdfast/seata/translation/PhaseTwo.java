@@ -44,9 +44,13 @@ public final class PhaseTwo {
         }
         Resource resource = Objects
                 .requireNonNull(Objects.requireNonNull(transaction.branch(call.branchId())).resource());
+        if (call.operation().isForward() && resource.type() == ResourceType.XA
+                && XaVote.ROLLED_BACK.isIn(call.body())) {
+            // A call needs a pooled connection, and the prepared branches that wait behind this one can hold them all.
+            return CompletableFuture.completedFuture(new Result.Success(true));
+        }
         // A state machine has compensated the writes itself, so their undo log is only deleted.
-        boolean isCommit = (call.operation().isForward() || transaction.kind() == TransactionKind.SAGA)
-                && !(resource.type() == ResourceType.XA && XaVote.ROLLED_BACK.isIn(call.body()));
+        boolean isCommit = call.operation().isForward() || transaction.kind() == TransactionKind.SAGA;
         BranchType type = switch (resource.type()) {
             case AT -> BranchType.AT;
             case TCC -> BranchType.TCC;

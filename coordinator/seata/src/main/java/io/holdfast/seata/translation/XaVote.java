@@ -6,14 +6,14 @@ import io.holdfast.seata.codec.FieldWriter;
 import java.util.Arrays;
 
 /**
- * What a client has reported about an XA branch that has nothing to commit. Phase 2 still runs, but may find nothing: pgjdbc 42.7.10 votes
- * read-only for a branch that it has prepared, and a prepare can complete after its client has given up. The vote is stored as the payload,
- * which XA clients ignore.
+ * What a client has reported about an XA branch that has nothing to commit, so that phase 2 may find nothing. The vote is stored as the
+ * payload, which XA clients ignore.
  */
 enum XaVote {
 
+    /** Phase 2 still runs, because pgjdbc 42.7.10 sends this for a branch that it has prepared. */
     READ_ONLY(BranchStatus.PHASE_ONE_READ_ONLY),
-    /** The application has seen the failure, and can still commit its other branches. */
+    /** The application has seen the failure, and can still commit its other branches. A rollback still runs, in case of a late prepare. */
     ROLLED_BACK(BranchStatus.PHASE_ONE_FAILED);
 
     private final BranchStatus status;

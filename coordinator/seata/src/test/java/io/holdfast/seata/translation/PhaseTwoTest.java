@@ -75,13 +75,13 @@ class PhaseTwoTest {
     }
 
     @Test
-    void anXaBranchThatWasRolledBackLocallyIsNeverCommitted() {
+    void anXaBranchThatWasRolledBackLocallyDoesNotDelayTheCommit() {
         Delivery unknown = new Delivery(Delivery.End.RESPONSE, BranchStatus.ROLLBACK_FAILED_XAER_NOTA, false, 206, "");
         payload = XaVote.ROLLED_BACK.payload();
 
         assertThat(call(decided(ResourceType.XA, "jdbc:mysql://db/shop", Decision.CONFIRM), Decision.CONFIRM, unknown,
                 false, 0)).isEqualTo("Success");
-        assertThat(calls).singleElement().matches(call -> !call.isCommit());
+        assertThat(calls).isEmpty();
     }
 
     private String call(Transaction transaction, Decision decision, Delivery delivery, boolean isRepetition,
