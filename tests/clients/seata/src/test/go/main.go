@@ -1,6 +1,6 @@
 // The counterpart of the Java driver, with an unmodified seata-go. It runs one JSON command per input line, and prints its outcome.
 //
-// Arguments: the client's configuration file, and the data source name of the database "orders".
+// Arguments: the client's configuration file, the name of its SQL driver, and the data source name of the database "orders".
 package main
 
 import (
@@ -61,13 +61,14 @@ func (s *stock) record(order any, effect string) (bool, error) {
 }
 
 type application struct {
+	sqlDriver      string
 	dataSourceName string
 	orders         *sql.DB
 	stock          *tcc.TCCServiceProxy
 }
 
 func (a *application) openResources() (err error) {
-	if a.orders, err = sql.Open("seata-at-mysql", a.dataSourceName); err != nil {
+	if a.orders, err = sql.Open(a.sqlDriver, a.dataSourceName); err != nil {
 		return err
 	}
 	// The client leaves the local transaction of a refused branch open.
@@ -95,7 +96,7 @@ func (a *application) runSteps(ctx context.Context, encoded json.RawMessage) err
 	err := json.Unmarshal(encoded, &steps)
 	for i := 0; err == nil && i < len(steps); i++ {
 		switch kind, argument := steps[i][0], steps[i][2]; kind {
-		case "at":
+		case "at", "xa":
 			err = a.update(ctx, argument)
 		case "action":
 			_, err = a.stock.Prepare(ctx, order{argument})
@@ -135,7 +136,7 @@ func main() {
 	outcomes := json.NewEncoder(os.Stdout)
 	os.Stdout = os.Stderr
 	client.InitPath(os.Args[1])
-	app := &application{dataSourceName: os.Args[2]}
+	app := &application{sqlDriver: os.Args[2], dataSourceName: os.Args[3]}
 	if err := app.openResources(); err != nil {
 		log.Fatal(err)
 	}

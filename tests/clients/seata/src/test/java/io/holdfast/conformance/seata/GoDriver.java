@@ -9,9 +9,11 @@ import java.nio.file.Path;
 import java.util.List;
 
 /** Builds and starts the program in {@code src/test/go}. seata-go supports only MySQL's protocol. */
-final class GoDriver {
+enum GoDriver {
+    AT("go.mod", "seata-at-mysql"),
+    /** The client's version for AT has only a stub for XA. */
+    XA("xa.mod", "seata-xa-mysql");
 
-    private static final Path EXECUTABLE = Workspace.BUILD.resolve("go-driver");
     private static final String CONFIGURATION = """
             seata:
               application-id: %s
@@ -21,26 +23,32 @@ final class GoDriver {
                 grouplist: {default: "%s"}
             """;
 
-    private GoDriver() {
+    private final String modules;
+    private final String sqlDriver;
+    private final Path executable = Workspace.BUILD.resolve("go-driver-" + name());
+
+    GoDriver(String modules, String sqlDriver) {
+        this.modules = modules;
+        this.sqlDriver = sqlDriver;
     }
 
-    private static void build() throws Exception {
+    private void build() throws Exception {
         Components.require("install Go 1.27 or newer", "go");
         Path log = Workspace.newLog("go");
-        Process go = Workspace
-                .start(new ProcessBuilder("go", "build", "-buildvcs=false", "-o", EXECUTABLE.toString(), ".")
+        Process go = Workspace.start(
+                new ProcessBuilder("go", "build", "-modfile=" + modules, "-buildvcs=false", "-o", executable.toString())
                         .directory(Workspace.DRIVER.resolveSibling("go").toFile()).redirectErrorStream(true)
                         .redirectOutput(log.toFile()));
         assertThat(go.waitFor()).as("the exit code of Go; see %s", log).isZero();
     }
 
-    static Application start(String name, Server server) throws Exception {
+    Application start(String name, Server server) throws Exception {
         build();
         Path configuration = Files.writeString(Workspace.BUILD.resolve(name + ".yml"),
                 CONFIGURATION.formatted(name, server.address()));
         URI orders = URI.create(Dialect.MARIADB.database("orders").url().substring("jdbc:".length()));
         return new Application(name, List.of(server),
-                new ProcessBuilder(EXECUTABLE.toString(), configuration.toString(),
+                new ProcessBuilder(executable.toString(), configuration.toString(), sqlDriver,
                         "root:@tcp(" + orders.getAuthority() + ")" + orders.getPath()
                                 + "?multiStatements=true&interpolateParams=true"));
     }

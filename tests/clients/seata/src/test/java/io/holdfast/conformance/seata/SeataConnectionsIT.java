@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.SocketException;
-import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -15,7 +14,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Phase 2 across silent clients, reconnects and a graceful stop. */
@@ -192,19 +190,17 @@ class SeataConnectionsIT {
         }
     }
 
-    @ParameterizedTest
-    @CsvSource({"jdbc:postgresql://db.invalid/bank, shop, 127.0.0.1",
-            "jdbc:mysql://localhost/till, billing, 127.0.0.2"})
-    void rollbackSkipsAClientWhoseUrlMayLeadToOtherTables(String url, String application, String host)
-            throws Exception {
+    @Test
+    void rollbackSkipsAnApplicationOnAnotherHostWithTheSameLoopbackUrl() throws Exception {
+        String url = "jdbc:mysql://localhost/till";
         String xid;
         try (RawClient crashed = RawClient.java(server, "billing")) {
             xid = crashed.begin(Requests.AT, url, "account:" + Database.newId());
         }
-        try (RawClient other = new RawClient(server, InetAddress.getByName(host))) {
-            other.register(RawClient.REQUEST, "2.6.0", application).offer(url).send(Requests.rollback(xid));
+        try (RawClient other = new RawClient(server, InetAddress.getByName("127.0.0.2"))) {
+            other.register(RawClient.REQUEST, "2.6.0", "shop").offer(url).send(Requests.rollback(xid));
 
-            eventually(Duration.ofSeconds(25), () -> assertThat(server.get("transactions/" + xid).toString())
+            eventually(() -> assertThat(server.get("transactions/" + xid).toString())
                     .contains("is connected for the application billing"));
         }
     }

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** AT and TCC with an unmodified seata-go. Its version 1.1 has only a stub for XA, which registers no branch. */
+/** AT, TCC and XA with an unmodified seata-go. */
 @Tag("nightly")
 class SeataGoIT {
 
@@ -22,7 +22,7 @@ class SeataGoIT {
     static void start() throws Exception {
         Deployment deployment = Deployment.on(Dialect.MARIADB);
         orders = deployment.orders;
-        go = GoDriver.start("go-shop", deployment.server);
+        go = GoDriver.AT.start("go-shop", deployment.server);
         java = deployment.shop();
     }
 
@@ -53,6 +53,19 @@ class SeataGoIT {
 
         assertThat(account.balance()).isEqualTo(100);
         assertThat(order.effects()).containsExactly("try stock", "cancel stock");
+    }
+
+    @Test
+    void xaCommitsAndRollsBack() throws Exception {
+        Account account = orders.newAccount();
+        try (Application bank = GoDriver.XA.start("go-bank", Deployment.on(Dialect.MARIADB).server)) {
+            bank.transactional(account.addWithXa(5));
+            assertThatThrownBy(() -> bank.transactional(account.addWithXa(20), Step.THROW))
+                    .hasMessageContaining("the business logic has failed");
+        }
+
+        assertThat(account.balance()).isEqualTo(105);
+        assertThat(Dialect.MARIADB.preparedTransactions()).isEmpty();
     }
 
     // Weakness 9

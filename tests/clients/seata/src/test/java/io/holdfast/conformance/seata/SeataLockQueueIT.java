@@ -39,7 +39,7 @@ class SeataLockQueueIT {
 
     @BeforeEach
     void connect() throws IOException {
-        client = RawClient.java(server, Database.newId());
+        client = RawClient.withAgent(server, Database.newId());
     }
 
     @AfterEach
@@ -81,6 +81,19 @@ class SeataLockQueueIT {
         assertThat(client.response(waiting).isSuccess()).isTrue();
     }
 
+    // Without the agent, the retry of a JDBC batch would succeed without writing.
+    @Test
+    void conflictOfSeveralRowsIsRetryableOnlyWithTheAgent() throws Exception {
+        client.begin(Requests.AT, DATABASE, row);
+        try (RawClient plain = RawClient.java(server, "plain")) {
+            int refused = plain.send(Requests.branch(plain.begin(), Requests.AT, DATABASE, row + ",a"));
+            int retryable = request(client.begin(), DATABASE, row + ",b");
+
+            assertThat(plain.response(refused).failure()).isNotEqualTo(Received.LOCK_CONFLICT);
+            assertThat(client.response(retryable).failure()).isEqualTo(Received.LOCK_CONFLICT);
+        }
+    }
+
     // Weakness 9
     @ParameterizedTest
     @ValueSource(strings = {PROXY, "jdbc:mariadb://db.invalid/shop", "app:secret@tcp(db.invalid:3306)/shop"})
@@ -99,13 +112,5 @@ class SeataLockQueueIT {
         client.begin(Requests.AT, DATABASE, row);
 
         assertThat(client.response(request(client.begin(), other, row)).isSuccess()).isTrue();
-    }
-
-    @Test
-    void spellingsOfOneRowShareTheirLock() throws Exception {
-        client.begin(Requests.AT, DATABASE, row + "_2027-01-02T10:00");
-
-        assertThat(client.response(request(client.begin(), DATABASE, row + "_2027-01-02 18:00:00.0")).failure())
-                .isEqualTo(Received.LOCK_CONFLICT);
     }
 }

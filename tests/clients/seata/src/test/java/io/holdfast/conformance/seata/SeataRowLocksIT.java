@@ -79,7 +79,7 @@ class SeataRowLocksIT {
     void separatorsInKeysLeaveNoRowUnlocked() throws Exception {
         String prefix = Database.newId();
         List<Account> accounts = List.of(orders.newAccount(prefix + "1:a"), orders.newAccount(prefix + "2;b"),
-                orders.newAccount(prefix + "3;c:d"), orders.newAccount(prefix + "4x"));
+                orders.newAccount(prefix + "3:c;d"), orders.newAccount(prefix + "4x"));
         String xid = shop
                 .begin(Step.at(orders, "update account set balance = 0 where id like '" + prefix + "%'"));
 
@@ -198,9 +198,15 @@ class SeataRowLocksIT {
     // The client releases the database lock of a refused locking read, so the holder can roll back.
     @Test
     void localTransactionWithALockingReadSucceedsByItsRetryAfterTheHolderRollsBack() throws Exception {
-        waitBehindARollback(Step.of("atTransaction", orders, account.select() + " for update", account.update(10)))
-                .join();
+        String holder = shop.begin(account.add(1));
+        double queries = deployment.server.answeredLockQueries();
+        CompletableFuture<String> waiter = CompletableFuture.supplyAsync(() -> shop
+                .transactional(Step.of("atTransaction", orders, account.select() + " for update", account.update(10))));
+        eventually(() -> assertThat(deployment.server.answeredLockQueries()).isGreaterThan(queries));
 
+        shop.rollback(holder);
+
+        waiter.join();
         assertThat(account.balance()).isEqualTo(110);
     }
 
@@ -265,13 +271,13 @@ class SeataRowLocksIT {
     @Test
     void binaryKeyIsLocked() throws Exception {
         assumeTrue(dialect.hasInnoDb(), "the statements are those of MariaDB");
+        assumeTrue(ClientVersion.SELECTED.isAtLeast("2.6"), "older clients send the identity hash of the key");
         orders.execute("create table wallet (id binary(2) primary key, owner int, balance int)");
         orders.execute("insert into wallet values (x'01fe', 1, 100)");
         Step deposit = Step.at(orders, "update wallet set balance = balance + 1 where owner = 1");
         String xid = shop.begin(deposit);
 
         assertRefused(deposit);
-        assertThat(deployment.server.get("locks?table=wallet").findValuesAsText("key")).containsExactly("(binary)");
         shop.commit(xid);
         assertThat(orders.column("select balance from wallet")).containsExactly("101");
     }

@@ -83,7 +83,7 @@ class SeataSmokeIT {
 
     @Test
     void goClientCommitsAndRollsBackAtAndTcc() throws Exception {
-        try (Application go = GoDriver.start("go-smoke", server)) {
+        try (Application go = GoDriver.AT.start("go-smoke", server)) {
             String xid = go.transactional(account.add(5), order.action("stock"));
             rollBack(go, account.add(20), order.action("stock"));
 

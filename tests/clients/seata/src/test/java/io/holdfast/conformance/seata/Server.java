@@ -212,6 +212,12 @@ final class Server implements Endpoint, AutoCloseable {
         return get("locks").required("waitingRequests").asInt();
     }
 
+    double answeredLockQueries() throws IOException, InterruptedException {
+        return HTTP.send(request("../../metrics").build(), HttpResponse.BodyHandlers.ofLines()).body()
+                .filter(line -> line.startsWith("holdfast_seata_requests_seconds_count") && line.contains("lock_query"))
+                .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' ')))).sum();
+    }
+
     List<String> needingAttention() throws IOException, InterruptedException {
         return get("transactions?needsAttention=true").findValuesAsText("gid");
     }
