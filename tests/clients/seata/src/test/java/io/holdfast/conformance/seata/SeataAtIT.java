@@ -101,10 +101,15 @@ class SeataAtIT {
     private String blockedRollback() throws Exception {
         String xid = shop.begin(account.add(5));
         deployment.orders.execute(account.update(1_000));
-        assertThat(shop.rollback(xid)).isEqualTo("RollbackFailed");
+        // Older clients report a foreign write like a temporary failure.
+        boolean isBlocked = ClientVersion.SELECTED.isAtLeast("1.6");
+        assertThat(shop.rollback(xid)).isEqualTo(isBlocked ? "RollbackFailed" : "RollbackRetrying");
         assertThatThrownBy(() -> shop.transactional(account.add(1))).hasMessageContaining("Lock");
         assertThat(account.balance()).isEqualTo(1_105);
-        assertThat(deployment.server.needingAttention()).contains(xid);
+        assertThat(deployment.server.get("locks").toString()).contains(xid);
+        if (isBlocked) {
+            assertThat(deployment.server.needingAttention()).contains(xid);
+        }
         return xid;
     }
 

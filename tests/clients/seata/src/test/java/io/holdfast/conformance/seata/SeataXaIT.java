@@ -4,6 +4,7 @@ import static io.holdfast.conformance.seata.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.time.Duration;
@@ -102,6 +103,7 @@ class SeataXaIT {
 
     @Test
     void twoBranchesInOneDatabaseCommitWithAnAction() throws Exception {
+        assumeFalse(dialect == Dialect.MARIADB, "with MySQL's driver, the client reuses a prepared connection");
         Account neighbor = deployment.orders.newAccount();
         Order order = deployment.orders.newOrder();
 
