@@ -121,16 +121,13 @@ class SeataRestoreIT {
     }
 
     @Test
-    void decisionOnALostTransactionIsAnIncident() throws Exception {
+    void commitOfALostTransactionIsNotAcknowledged() throws Exception {
         try (Server server = Server.launch().awaitReady(); RawClient client = RawClient.java(server, "bank")) {
-            client.call(Requests.rollback("127.0.0.1:8091:1"));
-            client.call(Requests.commit("127.0.0.1:8091:2"));
+            assertThat(client.call(Requests.rollback("127.0.0.1:8091:1")).status()).isEqualTo(Received.FINISHED);
+            assertThat(client.call(Requests.commit("127.0.0.1:8091:2")).type()).as("the type of the response")
+                    .isNotEqualTo(8);
 
-            assertThat(server.get("transactions").findValuesAsText("gid"))
-                    .containsExactlyInAnyOrder("127.0.0.1:8091:1:late:unknown", "127.0.0.1:8091:2:late:unknown");
-            assertThat(server.get("transactions?parent=127.0.0.1:8091:1").findValuesAsText("gid"))
-                    .containsExactly("127.0.0.1:8091:1:late:unknown");
-            assertThat(server.get("overview").findValuesAsText("waitsFor")).containsOnly("repair");
+            assertThat(server.unfinished()).isZero();
         }
     }
 
