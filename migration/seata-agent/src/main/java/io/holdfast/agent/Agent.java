@@ -1,5 +1,11 @@
 package io.holdfast.agent;
 
+import io.holdfast.agent.at.CalendarParameters;
+import io.holdfast.agent.at.ConflictingInserts;
+import io.holdfast.agent.at.MissedRows;
+import io.holdfast.agent.at.RepeatedWrites;
+import io.holdfast.agent.at.ReusedStatements;
+import io.holdfast.agent.at.UnloggedWrites;
 import io.holdfast.agent.fence.FenceCleanup;
 import io.holdfast.agent.hook.Installation;
 import io.holdfast.agent.hook.Repair;
@@ -37,6 +43,12 @@ public final class Agent {
         repairs.add(RowLimits.repair());
         repairs.add(FenceCleanup.repair());
         repairs.add(SharedExpressions.repair());
+        repairs.add(ReusedStatements.repair());
+        repairs.add(RepeatedWrites.repair());
+        repairs.add(MissedRows.repair());
+        repairs.add(CalendarParameters.repair());
+        repairs.add(ConflictingInserts.repair());
+        repairs.add(UnloggedWrites.repair());
         return repairs;
     }
 }

@@ -10,16 +10,18 @@ public final class Call {
     private final @Nullable Object target;
     private final Class<?> type;
     private final String name;
+    private final String descriptor;
     private final @Nullable Object[] arguments;
     private @Nullable Completion completion;
     private @Nullable Object result;
     private @Nullable Throwable failure;
     private boolean isSkipped;
 
-    public Call(@Nullable Object target, Class<?> type, String name, @Nullable Object[] arguments) {
+    public Call(@Nullable Object target, Class<?> type, String name, String descriptor, @Nullable Object[] arguments) {
         this.target = target;
         this.type = type;
         this.name = name;
+        this.descriptor = descriptor;
         this.arguments = arguments;
     }
 
@@ -34,6 +36,10 @@ public final class Call {
 
     public String name() {
         return name;
+    }
+
+    public String descriptor() {
+        return descriptor;
     }
 
     public Client client() {

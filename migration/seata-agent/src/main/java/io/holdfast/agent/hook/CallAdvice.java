@@ -19,10 +19,10 @@ final class CallAdvice {
 
     @Advice.OnMethodEnter(skipOn = Advice.OnNonDefaultValue.class)
     static boolean enter(@Index int hook, @Advice.This(optional = true) Object target, @Advice.Origin Class<?> type,
-            @Advice.Origin("#m") String name,
+            @Advice.Origin("#m") String name, @Advice.Origin("#d") String descriptor,
             @Advice.AllArguments(readOnly = false, typing = Typing.DYNAMIC) Object[] arguments,
             @Advice.Local("call") Call call) throws Exception {
-        call = new Call(target, type, name, arguments);
+        call = new Call(target, type, name, descriptor, arguments);
         boolean isSkipped = call.enter(hook);
         arguments = call.arguments();
         return isSkipped;
