@@ -198,23 +198,13 @@ class AgentAtIT {
 
     @Tag("nightly")
     @Test
-    void replaceIsRefused() throws Exception {
-        assumeTrue(dialect.hasInnoDb());
+    void writeWithoutAnUndoLogIsRefused() throws Exception {
+        String sql = dialect.hasInnoDb() ? "replace into $t values (1, 'a', 0)"
+                : "merge into $t t using (select 1 as id) s on (t.id = s.id) when matched then update set amount = 0";
 
-        assertThatThrownBy(() -> table.run(xid, "prepare replace into $t values (1, 'a', 0)", "update"))
-                .hasMessageMatching("(?s).*(cannot undo this statement|not support the sql syntax).*");
-
-        assertThat(table.rows()).isEqualTo(INITIAL_ROWS);
-    }
-
-    @Tag("nightly")
-    @Test
-    void mergeIsRefused() throws Exception {
-        assumeFalse(dialect.hasInnoDb());
-
-        assertThatThrownBy(() -> table.run(xid, "prepare /* a comment */ merge into $t t using (select 1 as id) s"
-                + " on (t.id = s.id) when matched then update set amount = 0", "update"))
-                .hasMessageContaining("cannot undo this statement");
+        // Some client versions refuse it themselves.
+        assertThatThrownBy(() -> table.run(xid, "prepare /* a comment */ " + sql, "update"))
+                .hasMessageMatching("(?s).*(cannot undo this statement|not support the sql syntax|ParserException).*");
 
         assertThat(table.rows()).isEqualTo(INITIAL_ROWS);
     }
