@@ -28,7 +28,7 @@ final class BranchKeys {
         for (String table : isPostgres ? database.inEverySchema(name) : List.of(name)) {
             List<String> keys = database.column(isPostgres ? POSTGRES_KEYS : MYSQL_KEYS, table);
             if (!keys.contains("branch_id,xid") && !keys.contains("branch_id")) {
-                findings.add(new Finding(Status.BLOCKED, database.url() + " " + table
+                findings.add(new Finding(Status.DEFECT, database.url() + " " + table
                         + ": add a unique key on (xid, branch_id), or a late branch survives its rollback"));
             }
         }

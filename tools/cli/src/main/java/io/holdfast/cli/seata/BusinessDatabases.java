@@ -39,14 +39,12 @@ final class BusinessDatabases {
     List<Finding> checkSchemas() {
         return inspect(database -> {
             database.requireTable(undoTable);
-            return concat(BranchKeys.check(database, undoTable), tablesOf(database).check(),
-                    tablesOf(database).checkValues());
+            return concat(BranchKeys.check(database, undoTable), tablesOf(database).check());
         }, database -> {
             if (fenceTable != null) {
                 database.requireTable(fenceTable);
             }
-            return concat(BranchKeys.check(database, fenceTableOrDefault()), tablesOf(database).checkEngines(),
-                    Durability.check(database));
+            return concat(BranchKeys.check(database, fenceTableOrDefault()), tablesOf(database).checkEngines());
         });
     }
 

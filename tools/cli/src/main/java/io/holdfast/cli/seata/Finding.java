@@ -13,12 +13,12 @@ record Finding(Status status, String text) {
 
     /** In ascending severity. */
     enum Status {
-        OK, NOTE, BLOCKED, ERROR;
+        OK, NOTE, DEFECT, BLOCKED, ERROR;
 
         int exitCode() {
             return switch (this) {
                 case OK, NOTE -> 0;
-                case BLOCKED -> 1;
+                case DEFECT, BLOCKED -> 1;
                 case ERROR -> 3;
             };
         }

@@ -14,9 +14,9 @@ import picocli.CommandLine.Spec;
 
 /** {@code holdfast seata schema}. Read-only. */
 @Command(name = "schema", mixinStandardHelpOptions = true, description = {
-        "Finds the tables that Seata's clients may not roll back correctly, and settings that lose commits.",
-        "Changes nothing, and can run while the applications do. On MariaDB and MySQL, it scans the tables."}, exitCodeListHeading = "%nExit codes:%n", exitCodeList = {
-                "0:nothing is unsafe", "1:a table or setting is unsafe", "2:invalid usage",
+        "Finds the tables whose writes Seata's client fails to roll back, with any coordinator.",
+        "This is advice: a switch does not depend on it. Changes nothing, but can scan each table once."}, exitCodeListHeading = "%nExit codes:%n", exitCodeList = {
+                "0:no known defect", "1:a table has a defect", "2:invalid usage",
                 "3:unknown: a table or database could not be examined"})
 final class SeataSchemaCommand implements Callable<Integer> {
 
@@ -38,9 +38,9 @@ final class SeataSchemaCommand implements Callable<Integer> {
         findings.forEach(finding -> commandLine.getOut().println(finding.line()));
         Status worst = Finding.worst(findings);
         commandLine.getOut().println(switch (worst) {
-            case OK, NOTE ->
-                "No unsafe tables. Statements and drivers need their own review; see docs/reference/seata.md.";
-            case BLOCKED -> "Some tables or settings are unsafe.";
+            case OK, NOTE -> "No table has a known defect. For those of statements, see docs/reference/seata.md.";
+            case DEFECT, BLOCKED -> "These defects affect only the tables that branches write, and are the same on"
+                    + " Seata's server. See docs/reference/seata.md.";
             case ERROR -> "Unknown: the check is incomplete.";
         });
         return worst.exitCode();

@@ -5,54 +5,50 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A property of a table because of which AT clients can fail to undo a write without an error. */
+/** A property of a table because of which Seata's AT client fails to undo a write, with any coordinator. */
 enum TableDefect {
 
-    KEY_TYPE("a primary key of a type by which AT clients may not find or compare rows",
-            Source.COLUMNS, "column_key = 'PRI' and data_type not in ('tinyint', 'smallint', 'mediumint', 'int',"
-                    + " 'bigint', 'decimal', 'char', 'varchar')",
-            "exists (select from pg_index where attnum = any(indkey)"
-                    + " and indrelid = c.oid and indisprimary and (indnatts > indnkeyatts or not indimmediate"
-                    + " or atttypid <> all('{int2,int4,int8,numeric,bpchar,varchar,text,uuid}'::regtype[])))"),
-    UNSIGNED_KEY("an unsigned primary key that can outgrow its signed type",
+    KEY_TYPE("a primary key by which the client does not find its rows, so a rollback is blocked or keeps an inserted row."
+            + " Use an integer or text key",
             Source.COLUMNS,
-            "column_key = 'PRI' and data_type in ('tinyint', 'smallint', 'int') and column_type like '%unsigned%'",
-            null),
-    COLUMN_TYPE("a column that AT clients may not restore",
+            "column_key = 'PRI' and (data_type in ('uuid', 'float', 'double') or data_type regexp 'binary|blob')",
+            "exists (select from pg_index where attnum = any(indkey) and indrelid = c.oid and indisprimary"
+                    + " and (indnatts > indnkeyatts or not indimmediate or typname in ('bytea', 'float4', 'float8')))"),
+    COLUMN_TYPE("a column whose values the client cannot record or restore. Change its type",
             Source.COLUMNS,
-            "data_type not in ('tinyint', 'smallint', 'mediumint', 'int', 'bigint', 'decimal', 'double', 'char',"
-                    + " 'varchar', 'tinytext', 'text', 'mediumtext', 'longtext', 'enum', 'varbinary', 'date', 'datetime',"
-                    + " 'timestamp') and data_type not like '%blob' and column_type <> 'bit(1)'"
-                    + " or character_set_name not regexp '^(utf8|ascii|latin1)'"
-                    + " or generation_expression <> '' or lower(extra) like '%invisible%'",
-            "typname not in ('int2', 'int4', 'int8', 'numeric', 'float8', 'bool', 'bpchar', 'varchar', 'text',"
-                    + " 'uuid', 'bytea', 'jsonb', 'date', 'timestamp', 'timestamptz') or attgenerated <> '' or attidentity = 'a'"),
-    DRIVER_DEPENDENT_COLUMN(
-            "a column that only some clients and drivers restore (BLOB, ON UPDATE or fractions of seconds)",
-            Source.COLUMNS, "data_type like '%blob' or datetime_precision > 0 or lower(extra) like '%on update%'",
+            "data_type = 'year' or data_type = 'time' and datetime_precision > 0 or lower(extra) like '%invisible%'",
+            "typname in ('timetz', 'money', 'xml', '_int2', '_int4', '_int8') or typtype = 'e'"
+                    + " or typname = 'time' and atttypmod <> 0"),
+    GENERATED_COLUMN("a generated column, which fails the rollback of a DELETE. Delete such rows outside AT branches",
+            Source.COLUMNS, "generation_expression <> ''",
+            "attgenerated <> '' or attidentity = 'a'"),
+    FRACTIONS("fractions of seconds, which a rollback through MySQL's driver drops on MariaDB. Use MariaDB's driver",
+            Source.COLUMNS,
+            "data_type in ('datetime', 'timestamp') and datetime_precision > 0 and version() like '%MariaDB%'",
             null),
-    COLUMN_NAME("a column name that AT clients may read as an expression",
+    COLUMN_NAME("a column name that the client reads as an expression. Rename it",
             Source.COLUMNS, "lower(column_name) regexp " + TableDefect.EXPRESSION,
             "lower(attname) = 'user' or attname::text collate \"default\" ~* " + TableDefect.EXPRESSION),
     VERSIONING("system versioning, whose history keeps the writes of a rollback",
             Source.TABLES, "table_type = 'SYSTEM VERSIONED'",
             null),
-    STORAGE("an engine without durable transactions, or inheriting tables",
+    STORAGE("an engine without durable transactions, or inheriting tables. Use an ordinary table",
             Source.TABLES, "engine in (select engine from information_schema.engines where transactions <> 'YES')",
             "relkind = 'f' or relkind = 'r' and (relpersistence = 'u' or exists (select from pg_inherits where inhparent = c.oid))"),
-    CASCADE("children that a foreign key changes without an undo log",
+    CASCADE("children that a foreign key changes without an undo log. Change the children explicitly first",
             Source.REFERENCES, "delete_rule not in ('RESTRICT', 'NO ACTION') or update_rule = 'SET NULL'"
                     + " or update_rule = 'CASCADE' and unique_constraint_name <> 'PRIMARY'",
             "exists (select from pg_constraint join pg_index on indexrelid = conindid where confrelid = c.oid"
                     + " and (confdeltype in ('c', 'n', 'd') or confupdtype in ('n', 'd') or confupdtype = 'c' and not indisprimary))"),
-    TRIGGER("a trigger or rule, which has no undo log and runs again in a rollback",
+    TRIGGER("a trigger or rule, whose other writes have no undo log, and which runs again in a rollback",
             Source.TRIGGERS, "true",
             "exists (select from pg_trigger where tgrelid = c.oid and not tgisinternal)"
                     + " or exists (select from pg_rewrite where ev_class = c.oid)"),
-    ROW_SECURITY("row security, which can hide rows from a rollback",
+    ROW_SECURITY("row security, which can hide rows from a rollback. Exempt the user of the application",
             Source.TABLES, null,
             "relrowsecurity"),
-    NAMESAKE("a different table of that name in another schema or letter case, which clients before 2.2 confuse",
+    NAMESAKE("a different table of that name in another schema or letter case, which clients before 2.2 confuse."
+            + " Upgrade the client",
             Source.TABLES, null,
             "lower(relname) in (select lower(relname) from pg_class o where relkind in ('r', 'p') and relpersistence <> 't'"
                     + " group by 1 having count(distinct concat((select string_agg(attname || ' ' || atttypid, ',' order by attname)"

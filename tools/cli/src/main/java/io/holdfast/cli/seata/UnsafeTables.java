@@ -5,7 +5,7 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Reports the tables whose writes AT clients can fail to undo without an error. */
+/** Reports the tables whose writes Seata's AT client fails to undo. */
 final class UnsafeTables {
 
     private final Database database;
@@ -25,30 +25,32 @@ final class UnsafeTables {
                 findings.addAll(check(defect));
             }
         }
+        findings.addAll(report(ValueScan.DEFECT, new ValueScan(database).findTables(table -> !isOfClient(table))));
+        if (!database.isPostgres()) {
+            findings.add(new Finding(Status.NOTE, database.url()
+                    + ": triggers and foreign keys are visible only with the privileges TRIGGER and REFERENCES"));
+        }
         return findings;
     }
 
     private List<Finding> check(TableDefect defect) throws SQLException {
         boolean affectsClientTables = switch (defect) {
-            case COLUMN_TYPE, DRIVER_DEPENDENT_COLUMN, VERSIONING, NAMESAKE -> false;
+            case COLUMN_TYPE, GENERATED_COLUMN, FRACTIONS, VERSIONING, NAMESAKE -> false;
             default -> true;
         };
         List<String> tables = defect.findTables(database).stream()
                 .filter(table -> affectsClientTables || !isOfClient(table)).distinct().sorted().toList();
-        List<String> columns = new ArrayList<>();
+        List<String> subjects = new ArrayList<>();
         for (String table : tables) {
-            defect.findColumns(database, table).forEach(column -> columns.add(table + "." + column));
+            List<String> columns = defect.findColumns(database, table);
+            subjects.add(columns.isEmpty() ? table : table + " (" + String.join(", ", columns) + ")");
         }
-        return report(defect.description(), tables, columns);
+        return report(defect.description(), subjects);
     }
 
     /** The only defect that also affects XA branches and fenced actions. */
     List<Finding> checkEngines() throws SQLException {
         return check(TableDefect.STORAGE);
-    }
-
-    List<Finding> checkValues() throws SQLException {
-        return report(ValueScan.DEFECT, new ValueScan(database).findTables(table -> !isOfClient(table)), List.of());
     }
 
     /** PostgreSQL qualifies the tables outside the search path. */
@@ -57,11 +59,8 @@ final class UnsafeTables {
         return clientTables.stream().anyMatch(name::equalsIgnoreCase) || name.startsWith("seata_state_");
     }
 
-    private List<Finding> report(String defect, List<String> tables, List<String> columns) {
-        return tables.isEmpty()
-                ? List.of()
-                : List.of(new Finding(Status.BLOCKED, database.url() + ": tables with " + defect + ": "
-                        + String.join(",", tables)
-                        + (columns.isEmpty() ? "" : ". Columns: " + String.join(", ", columns))));
+    private List<Finding> report(String defect, List<String> tables) {
+        return tables.stream().map(table -> new Finding(Status.DEFECT, database.url() + " " + table + ": " + defect))
+                .toList();
     }
 }

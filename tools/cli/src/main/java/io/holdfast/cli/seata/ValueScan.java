@@ -8,13 +8,11 @@ import java.util.function.Predicate;
 /** Scans tables for values that their drivers change or cannot write back. */
 record ValueScan(Database database) {
 
-    static final String DEFECT = "values that AT clients cannot restore (zero dates or generated keys, TINYINT(1) other than 0 and 1,"
-            + " unsigned numbers beyond the signed range, or a numeric that is not finite)";
+    static final String DEFECT = "values that the client cannot restore: zero dates or generated keys, TINYINT(1) other"
+            + " than 0 and 1, an unsigned INT or BIGINT beyond the signed range, or a numeric that is not finite";
 
     private static final List<UnsafeValue> MYSQL_VALUES = List.of(
             new UnsafeValue("^tinyint[(]1[)]", "not in (0, 1)"),
-            new UnsafeValue("^tinyint.*unsigned", "> " + Byte.MAX_VALUE),
-            new UnsafeValue("^smallint.*unsigned", "> " + Short.MAX_VALUE),
             new UnsafeValue("^int.*unsigned", "> " + Integer.MAX_VALUE),
             new UnsafeValue("^bigint.*unsigned", "> " + Long.MAX_VALUE),
             new UnsafeValue("auto_increment", "= 0"),

@@ -41,34 +41,29 @@ class SeataCheckIT {
                 expect(1, "prepared XA branches on its server: " + XID + "\n", "");
                 execute("xa rollback " + id);
             }
-            for (String type : new String[]{"uuid", "datetime", "binary(16)"}) {
+            for (String type : new String[]{"uuid", "double", "binary(16)"}) {
                 expectUnsafe("a primary key", "create table item (id " + type + " primary key)");
             }
             expectUnsafeValue("bigint unsigned", "9223372036854775807", "9223372036854775808");
             expectUnsafeValue("int unsigned", "2147483647", "2147483648");
-            expectUnsafeValue("tinyint unsigned", "127", "128");
             expectUnsafeValue("tinyint(1)", "1", "2");
             expectUnsafeValue("datetime", "'2000-01-01'", "'0000-00-00'");
             expectUnsafeValue("int auto_increment unique", "1", "0");
             execute("alter table undo_log add log_created datetime(6)");
-            for (String type : new String[]{"datetime(3)", "int invisible", "bit(8)", "blob", "char(1) charset cp932",
-                    "datetime on update now()"}) {
+            for (String type : new String[]{"year", "int invisible", "time(3)"}) {
                 expectUnsafe("a column", "create table item (id int primary key, v " + type + ")");
             }
+            expectUnsafe("fractions", "create table item (id int primary key, v datetime(3))");
+            expectSafe("create table item (id int unsigned primary key, a float, b json, c blob, d time, e bit(8),"
+                    + " f set('x'), g tinyint unsigned, h timestamp default now() on update now())");
             expectUnsafe("a trigger", "create table item (id bigint unsigned primary key)",
                     "create trigger audit after insert on item for each row set @a = 1");
             for (String engine : new String[]{"MyISAM", "Aria"}) {
                 expectUnsafe("an engine", "create table item (id int primary key) engine " + engine);
             }
-            expectUnsafe("an unsigned primary key", "create table item (id int unsigned primary key)");
             execute("create table item (id int) engine MyISAM");
             assertThat(CheckRun.ofSchema("--non-at-database " + url).code()).isOne();
             execute("drop table item");
-            execute("set global innodb_flush_log_at_trx_commit = 2");
-            assertThat(CheckRun.ofSchema("--non-at-database " + url).output()).contains("a crash loses");
-            execute("set global innodb_flush_log_at_trx_commit = 1", "set global rpl_semi_sync_master_enabled = 1");
-            assertThat(CheckRun.ofSchema("--non-at-database " + url).output()).contains("a failover can lose");
-            execute("set global rpl_semi_sync_master_enabled = 0");
             checksHiddenFence();
             prepareOnMariaDb("'of-another-program'");
             expect(0, "Safe", "");
@@ -90,22 +85,25 @@ class SeataCheckIT {
             expectUnsafe("row security", "create table item (id int primary key)",
                     "alter table item enable row level security");
             expectUnsafe("an engine", "create unlogged table item (id int primary key)");
-            expectUnsafe("a primary key", "create table item (id timetz primary key)");
+            expectUnsafe("a primary key", "create table item (id bytea primary key)");
+            execute("create type mood as enum ('ok')");
+            for (String type : new String[]{"time", "timetz", "int[]", "mood", "money"}) {
+                expectUnsafe("a column", "create table item (id int primary key, v " + type + ")");
+            }
+            expectSafe("create table item (id uuid primary key, a real, b json, c text[], d time(0), e timestamp)");
             expectUnsafe("a trigger", "create table item (id uuid primary key)",
                     "create trigger audit before update on item for each row execute function suppress_redundant_updates_trigger()");
             expectUnsafe("an engine", "create table item (id int primary key)", "create table part () inherits (item)");
             expectUnsafe("a trigger", "create table item (id int primary key)",
                     "create rule skip as on update to item do instead nothing");
-            expectUnsafe("a column", "create table item (id int generated always as identity primary key)");
-            assertThat(CheckRun.ofSchema("--non-at-database " + url + "&options=-csynchronous_commit%3Doff").output())
-                    .contains("set synchronous_commit=on");
+            expectUnsafe("a generated column", "create table item (id int generated always as identity primary key)");
             execute("create schema west", "create table item (id int primary key)",
                     "create table west.item (id int primary key)");
             expect(0, "Safe", "");
             execute("create table west.undo_log (xid text, branch_id bigint unique, log_status int, ext json)");
-            expect(0, "Safe", "");
+            assertThat(CheckRun.ofSchema("--database " + url).code()).isZero();
             execute("alter table west.item alter id type numeric");
-            expect(1, "confuse: item,west.item", "");
+            expectDefect("west.item: a different table");
             execute("drop schema west cascade", "drop table item");
             String encoded = Base64.getEncoder().encodeToString(XID.getBytes(UTF_8));
             for (String id : new String[]{"'9752_" + encoded + "_LTc='", "'" + XID + "-7'"}) {
@@ -135,13 +133,11 @@ class SeataCheckIT {
         expectCascade();
         expectUnsafe("children", "create table item (id int primary key, code int not null unique)",
                 "create table part (id int primary key, foreign key (id) references item (code) on update cascade)");
-        expectUnsafe("a column", "create table item (id int primary key, place point)");
         String quote = url.startsWith("jdbc:postgresql") ? "\"" : "`";
         for (String name : new String[]{"current_role", "2024", "id-1"}) {
             expectUnsafe("a column name", "create table item (id int primary key, " + quote + name + quote + " int)");
         }
-        expectUnsafe("a column", "create table item (id int primary key, opens time)");
-        expectUnsafe("a column",
+        expectUnsafe("a generated column",
                 "create table item (id int primary key, twice int generated always as (id * 2) stored)");
         checksStore();
         try (ServerSocket running = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
@@ -152,9 +148,9 @@ class SeataCheckIT {
     }
 
     private void addMissingKey(String table) throws Exception {
-        expect(1, table + ": add a unique key", "");
+        assertThat(CheckRun.ofSchema("--database " + url).output()).contains(table + ": add a unique key");
         execute("alter table " + table + " add branch_id bigint, add unique (xid, branch_id)");
-        assertThat(CheckRun.of(arguments("")).output()).doesNotContain("add a unique key");
+        assertThat(CheckRun.ofSchema("--database " + url).output()).doesNotContain("add a unique key");
     }
 
     private void expectCascade() throws Exception {
@@ -164,16 +160,23 @@ class SeataCheckIT {
 
     private void expectUnsafe(String defect, String... statements) throws Exception {
         execute(statements);
-        expect(1, "tables with " + defect, "");
-        assertThat(CheckRun.of(arguments(" --wait 5s")).output()).doesNotContain("Waiting")
-                .containsOnlyOnce("tables with " + defect);
-        CheckRun schema = CheckRun.ofSchema("--database " + url);
-        assertThat(schema.code()).isOne();
-        if (defect.startsWith("a column")) {
-            assertThat(schema.output()).contains("Columns: item.");
-        }
-        expect(0, "Safe", " --accept-table other,item");
+        expectDefect(": " + defect);
         execute("drop table if exists part, item");
+    }
+
+    /** A defect is the same with either coordinator, so it never prevents a switch. */
+    private void expectDefect(String text) throws IOException {
+        CheckRun schema = CheckRun.ofSchema("--database " + url);
+        assertThat(schema.output()).containsPattern("DEFECT .*item").contains(text);
+        assertThat(schema.code()).isOne();
+        expect(0, "Safe", "");
+    }
+
+    private void expectSafe(String table) throws SQLException {
+        execute(table);
+        CheckRun schema = CheckRun.ofSchema("--database " + url);
+        assertThat(schema.code()).as(schema.output()).isZero();
+        execute("drop table item");
     }
 
     private void expectUnsafeValue(String type, String safe, String unsafe) throws Exception {
@@ -182,7 +185,7 @@ class SeataCheckIT {
                 "insert into item values (1, " + safe + ")");
         assertThat(CheckRun.ofSchema("--database " + url).code()).isZero();
         execute("update item set " + column + " = " + unsafe);
-        assertThat(CheckRun.ofSchema("--database " + url).output()).contains("tables with values", "are unsafe");
+        expectDefect("item: values that");
         execute("drop table item");
     }
 
@@ -242,15 +245,7 @@ class SeataCheckIT {
         url = owner;
         execute("grant select on shop.* to reader@'127.0.0.1'");
         url = reader;
-        expect(3, "grant TRIGGER", "");
-        url = owner;
-        execute("grant trigger, create, drop on shop.* to reader@'127.0.0.1'");
-        url = reader;
-        expect(3, "grant REFERENCES", "");
-        url = owner;
-        execute("grant references on *.* to reader@'127.0.0.1'");
-        url = reader;
-        expectCascade();
+        expect(0, "Safe", "");
         url = owner;
     }
 
