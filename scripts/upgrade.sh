@@ -23,7 +23,13 @@ lib=$earlier/tools/cli/target/quick/holdfast/lib
 tests=UpgradeIT
 # The first baseline has no Java client.
 ! compgen -G "$lib/holdfast-client-*.jar" >/dev/null || tests+=,MessagesIT,WorkflowsIT,XaServicesIT
+modules=:holdfast-tests
+# The guards of this release stored locks and incidents that later versions no longer create.
+if [ "$(git -C "$root" rev-parse --short=8 "${1:-3af37e0}")" = a7d6b17a ]; then
+    modules+=,:holdfast-conformance-seata
+    tests+=,SeataUpgradeIT
+fi
 # shellcheck disable=SC2086 # several arguments in one variable
-(cd "$root" && mvn -B -q -ntp ${HOLDFAST_MAVEN_ARGS:-} -pl :holdfast-tests -am verify -Pnightly "-Dtest=$tests" \
+(cd "$root" && mvn -B -q -ntp ${HOLDFAST_MAVEN_ARGS:-} -pl "$modules" -am verify -Pnightly "-Dtest=$tests" \
     -Dholdfast.kills=2 -Dholdfast.messages=300 -Dholdfast.workflows=50 -Dholdfast.transfers=50 \
     -Dsurefire.failIfNoSpecifiedTests=false "-Dholdfast.earlier=$lib/*") || exit 1
