@@ -3,11 +3,18 @@ package io.holdfast.cli.operator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.components.FreePort;
+import io.holdfast.server.health.CheckResult;
+import io.holdfast.server.health.Finding;
+import io.holdfast.server.health.HealthReport;
+import io.holdfast.server.health.HealthReporter;
+import io.holdfast.server.health.Risk;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -40,6 +47,20 @@ class DoctorCommandTest {
     void rejectsInvalidOptions(String options, String message) throws IOException {
         assertThat(runWithoutServer(options.split(" ", -1))).isEqualTo(2);
         assertThat(output.toString()).contains(message);
+    }
+
+    @Test
+    void recommendationDoesNotChangeTheExitCode() throws IOException {
+        HealthReport report = new HealthReport(Instant.EPOCH,
+                Stream.of(Risk.values()).map(risk -> CheckResult.of(risk).build()).toList(),
+                List.of(new Finding("seata-agent", "shop lacks it.", "Add it.", null)));
+        try (StubServer server = new StubServer()) {
+            server.answers("GET", HealthReporter.PATH, 200, report.toJson().toString());
+
+            assertThat(new CommandLine(new DoctorCommand()).setOut(new PrintWriter(output))
+                    .execute("--server", server.url())).isZero();
+        }
+        assertThat(output.toString()).contains("Recommended:", "seata-agent: shop lacks it.", "0 found");
     }
 
     @Test
