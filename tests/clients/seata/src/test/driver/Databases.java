@@ -45,11 +45,7 @@ public final class Databases {
         // Some versions of Druid give up on a statement after ten seconds, which a queue of writers can exceed.
         pool.setUrl(System.getProperty("driver.url").replace("DATABASE", name) + "&socketTimeout=600000");
         pool.setMaxActive(POOL_SIZE);
-        if (Boolean.getBoolean("driver.countsAffectedRows")) {
-            pool.addConnectionProperty("useAffectedRows", "true");
-        }
         pool.setTestWhileIdle(false);
-        pool.setPoolPreparedStatements(Boolean.getBoolean("driver.cachesStatements"));
         return pool;
     }
 

@@ -6,9 +6,6 @@ import java.sql.SQLException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import javax.sql.DataSource;
-import org.springframework.jdbc.datasource.DataSourceTransactionManager;
-import org.springframework.transaction.TransactionStatus;
-import org.springframework.transaction.support.TransactionTemplate;
 
 /** Records the effects of actions in a business table, outside any global transaction. A test plans their failures in another table. */
 public final class Journal {
@@ -34,11 +31,6 @@ public final class Journal {
         }
         if (isPlanned(order, effect)) {
             throw new IllegalStateException("planned failure of " + effect);
-        }
-        if (isPlanned(order, "discard " + effect)) {
-            new TransactionTemplate(new DataSourceTransactionManager(database))
-                    .executeWithoutResult(TransactionStatus::setRollbackOnly);
-            return true;
         }
         return update("insert into journal (order_id, effect) values (?, ?)", order, effect);
     }

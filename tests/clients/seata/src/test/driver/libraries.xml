@@ -17,10 +17,6 @@
     <!-- The TCC interceptor of 2.2.0 needs it without declaring it. -->
     <dependency><groupId>org.springframework</groupId><artifactId>spring-tx</artifactId></dependency>
     <dependency><groupId>org.springframework</groupId><artifactId>spring-jdbc</artifactId></dependency>
-    <dependency><groupId>org.springframework</groupId><artifactId>spring-orm</artifactId></dependency>
-    <dependency><groupId>org.hibernate</groupId><artifactId>hibernate-core</artifactId><version>5.6.15.Final</version></dependency>
-    <dependency><groupId>org.mybatis</groupId><artifactId>mybatis</artifactId><version>3.5.19</version></dependency>
-    <dependency><groupId>org.mybatis</groupId><artifactId>mybatis-spring</artifactId><version>2.1.2</version></dependency>
     <dependency><groupId>com.zaxxer</groupId><artifactId>HikariCP</artifactId><version>4.0.3</version></dependency>
     <!-- Clients before 2.0 have no dialect for MariaDB's own driver. -->
     <dependency><groupId>com.mysql</groupId><artifactId>mysql-connector-j</artifactId><version>8.0.33</version>

@@ -1,6 +1,6 @@
 // The counterpart of the Java driver, with an unmodified seata-go. It runs one JSON command per input line, and prints its outcome.
 //
-// Arguments: the client's configuration file, the name of its SQL driver, and the data source name of the database "orders".
+// Arguments: the configuration file, the name of the SQL driver, and the data source name of the database "orders".
 package main
 
 import (

@@ -11,9 +11,6 @@ import java.util.UUID;
 
 /** Direct access to the business tables, which bypasses Seata. */
 record Database(String name, String url) {
-    static final String FENCE_TABLE = "create table tcc_fence_log (xid varchar(128), branch_id bigint, action_name text, status int,"
-            + " gmt_create timestamp, gmt_modified timestamp, primary key (xid, branch_id))";
-
     static String newId() {
         return UUID.randomUUID().toString();
     }

@@ -38,11 +38,6 @@ record Order(Database database, String id) {
         fail("delay " + effect, 1);
     }
 
-    /** Makes the application mark a transaction for rollback instead of having the effect, and report a success, once. */
-    void discard(String effect) throws SQLException {
-        fail("discard " + effect, 1);
-    }
-
     void repair() throws SQLException {
         database.execute("delete from fault where order_id = '" + id + "'");
     }

@@ -9,8 +9,6 @@ import java.nio.charset.StandardCharsets;
 record Received(int kind, int id, ByteBuffer body) {
 
     static final int BEGIN = 1;
-    static final int COMMIT_RETRYING = 3;
-    static final int ROLLBACK_RETRYING = 5;
     static final int COMMITTED = 9;
     static final int ROLLBACKED = 11;
     static final int FINISHED = 15;

@@ -9,9 +9,7 @@ final class Requests {
 
     static final byte AT = 0;
     static final byte TCC = 1;
-    static final byte STATE = 2;
     static final byte XA = 3;
-    static final byte SAGA_ACTION = 4;
 
     /** A string with a 32-bit length. Others have a 16-bit length. */
     private record LongText(String text) {}
@@ -59,26 +57,12 @@ final class Requests {
         return body(9, xid, "");
     }
 
-    static byte[] report(String xid, int status) {
-        return body(17, xid, "", (byte) status);
-    }
-
     static byte[] status(String xid) {
         return body(15, xid, "");
     }
 
     static byte[] branch(String xid, byte type, String resource, String lockKey) {
         return body(11, xid, type, resource, new LongText(lockKey), new LongText(""));
-    }
-
-    static byte[] branchReport(String xid, long branchId, int status) {
-        return body(13, xid, branchId, (byte) status, "", new LongText(""), AT);
-    }
-
-    /** The response if the database does not know an XA branch. */
-    static byte[] missing(Received.Call call) {
-        return body(call.isCommit() ? 4 : 6, (byte) 1, (byte) 0, call.xid(), call.branchId(),
-                (byte) (call.isCommit() ? 11 : 12));
     }
 
     /** The response that asks for a retry. */

@@ -3,7 +3,6 @@ package io.holdfast.conformance.seata;
 import static io.holdfast.conformance.seata.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -95,7 +94,7 @@ class SeataXaIT {
         String xid = bank.begin(payee.addWithXa(30),
                 Step.of("xaAfterCaughtError", deployment.orders, payer.update(-30)));
 
-        catchThrowable(() -> bank.commit(xid));
+        assertThatThrownBy(() -> bank.commit(xid)).isInstanceOf(ClientException.class);
 
         eventually(() -> assertThat(deployment.server.needingAttention()).contains(xid));
         assertEndedWith(100, 130);

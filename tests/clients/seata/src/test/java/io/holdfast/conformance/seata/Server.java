@@ -100,12 +100,6 @@ final class Server implements Endpoint, AutoCloseable {
         return Workspace.start(Workspace.java(command).redirectErrorStream(true).redirectOutput(output.toFile()));
     }
 
-    void restartWithoutData() throws IOException {
-        stopAndMoveData();
-        revive();
-        awaitReady();
-    }
-
     void restartFromBackup() throws IOException, InterruptedException {
         restoreBackup();
         revive();
@@ -179,11 +173,6 @@ final class Server implements Endpoint, AutoCloseable {
             log = Workspace.newLog("server");
             process = launch(configuration);
         }
-    }
-
-    void restartWith(String yaml) throws IOException, InterruptedException {
-        Files.writeString(configuration, yaml.isEmpty() ? "{}" : yaml);
-        killAndRestart();
     }
 
     /** Stops it, and starts the current build on its data. */
