@@ -1,5 +1,7 @@
 package driver;
 
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
 import java.util.Date;
 import javax.sql.DataSource;
 import org.springframework.context.ApplicationContext;
@@ -16,7 +18,8 @@ final class FenceRows {
         Class<?> handler = Class.forName(
                 ClassUtils.isPresent(current, null) ? current : "org.apache.seata.rm.tcc.TCCFenceHandler");
         handler.getMethod("setDataSource", DataSource.class).invoke(null, Databases.pool("billing"));
-        return handler.getMethod("deleteFenceByDate", Date.class).invoke(handler.getConstructor().newInstance(),
+        Method delete = handler.getMethod("deleteFenceByDate", Date.class);
+        return delete.invoke(Modifier.isStatic(delete.getModifiers()) ? null : handler.getConstructor().newInstance(),
                 new Date());
     }
 }

@@ -98,10 +98,12 @@ class AgentXaIT {
         assertRolledBack();
     }
 
+    /** On MariaDB, the two prepared branches hold the whole pool, so the failed ones must complete without a connection. */
     @Test
-    void updateAfterACaughtDuplicateCommits() throws Exception {
+    void updatesAfterCaughtDuplicatesCommit() throws Exception {
         bank.scenario(xid, "XaScripts.insertOrUpdate", duplicate(), account.update(1));
-        assertCommits(101, 100);
+        bank.scenario(xid, "XaScripts.insertOrUpdate", duplicate(other), other.update(2));
+        assertCommits(101, 102);
     }
 
     @Test
