@@ -65,7 +65,15 @@ public final class ConflictingInserts {
             Checkpoint checkpoint = write.transaction.checkpoint();
             Object result = write.run(arguments);
             RowCount count = RowCount.of(result, write.target);
-            Difference difference = readDifference(before, count, locking);
+            Difference difference;
+            try {
+                difference = readDifference(before, count, locking);
+            } catch (Exception e) {
+                // Also the client's SQLException. An application that catches it must not commit the unlogged rows.
+                SQLException refusal = write.refuse("the rows of an INSERT cannot be read");
+                refusal.initCause(e);
+                throw refusal;
+            }
             // An upsert can also write one row twice. If another transaction was the cause, the repeated read has found its row.
             boolean hasDuplicates = insert.canWriteRowTwice() && difference.after.size() > 0
                     && previous != null && before.without(previous).size() == 0;
