@@ -12,6 +12,7 @@ import io.holdfast.core.ResourceType;
 import io.holdfast.core.Transaction;
 import io.holdfast.engine.Coordinator.PendingCall;
 import io.holdfast.seata.translation.Incident;
+import io.holdfast.seata.translation.XaVote;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -180,7 +181,10 @@ final class ResourceDiagnosis {
             return "its client reported a failure before the commit, so its writes may be missing";
         }
         return switch (resourceOf(branch).type()) {
-            case AT, XA -> operation.isForward() ? "committed" : "rolled back";
+            case AT -> operation.isForward() ? "committed" : "rolled back";
+            case XA -> XaVote.ROLLED_BACK.isOf(branch)
+                    ? "rolled back by its application"
+                    : operation.isForward() ? "committed" : "rolled back";
             case TCC -> operation.isForward() ? "confirmed" : "cancelled";
             case SAGA -> operation.isForward() ? "action stays in effect" : "compensated";
         };

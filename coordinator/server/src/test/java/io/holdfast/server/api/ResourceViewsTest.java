@@ -28,6 +28,7 @@ import io.holdfast.engine.Coordinator.TransactionView;
 import io.holdfast.rpc.v1.CoordinatorGrpc;
 import io.holdfast.rpc.v1.GetRequest;
 import io.holdfast.seata.translation.Incident;
+import io.holdfast.seata.translation.XaVote;
 import io.holdfast.server.testing.TestServer;
 import java.net.URI;
 import java.util.List;
@@ -111,6 +112,16 @@ class ResourceViewsTest {
         assertThat(json.path("held")).hasSize(1);
         assertThat(types(json, "/consequences/retry")).containsExactly("retries_blocked_commit");
         assertThat(types(json, "/consequences/settle")).contains("writes_lost", "xa_locks").doesNotContain("applied");
+    }
+
+    @Test
+    void xaBranchThatItsApplicationRolledBackIsNotShownAsCommitted() {
+        apply(begin("g"), xa("g", "1"), xa("g", "2"),
+                new Command.Report("g", "1", Command.PhaseOne.UNCHANGED, XaVote.ROLLED_BACK.payload()),
+                new Command.Conclude("g", Decision.CONFIRM),
+                new Command.Answered("g", 0, Operation.CONFIRM, true, true, ""));
+
+        assertThat(show().at("/branches/0/stateText").asText()).isEqualTo("rolled back by its application");
     }
 
     @Test
