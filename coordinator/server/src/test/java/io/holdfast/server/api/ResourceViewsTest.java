@@ -8,6 +8,7 @@ import static io.holdfast.server.testing.SeataCommands.beginMachine;
 import static io.holdfast.server.testing.SeataCommands.incident;
 import static io.holdfast.server.testing.SeataCommands.xa;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.grpc.ManagedChannel;
@@ -25,8 +26,12 @@ import io.holdfast.core.Transaction;
 import io.holdfast.engine.Coordinator.Page;
 import io.holdfast.engine.Coordinator.PendingCall;
 import io.holdfast.engine.Coordinator.TransactionView;
+import io.holdfast.engine.TransactionType;
+import io.holdfast.rpc.v1.BranchView;
 import io.holdfast.rpc.v1.CoordinatorGrpc;
 import io.holdfast.rpc.v1.GetRequest;
+import io.holdfast.rpc.v1.Kind;
+import io.holdfast.rpc.v1.ListRequest;
 import io.holdfast.seata.translation.Incident;
 import io.holdfast.seata.translation.XaVote;
 import io.holdfast.server.testing.TestServer;
@@ -202,6 +207,28 @@ class ResourceViewsTest {
 
             assertThat(view.getSummary().getLastError()).isEqualTo(FOREIGN_WRITE);
             assertThat(view.getBranches(1).getStateText()).isEqualTo("AT rollback is blocked");
+        } finally {
+            channel.shutdownNow();
+        }
+    }
+
+    @Test
+    void grpcNamesAndFiltersTheTypesOfBranches() {
+        knows(apply(begin("g"), xa("g", "1"), at("g", "2", "stock:1")), NO_CLIENT);
+        URI uri = URI.create(server.server.url());
+        ManagedChannel channel = NettyChannelBuilder.forAddress(uri.getHost(), uri.getPort()).usePlaintext().build();
+        try {
+            var grpc = CoordinatorGrpc.newBlockingStub(channel);
+            var view = grpc.get(GetRequest.newBuilder().setGid("g").build());
+            var page = grpc.list(ListRequest.newBuilder().setType("xa").build());
+
+            assertThat(view.getSummary().getKind()).isEqualTo(Kind.KIND_TCC);
+            assertThat(view.getSummary().getTypesList()).containsExactly("at", "xa")
+                    .isEqualTo(page.getTransactions(0).getTypesList());
+            assertThat(view.getBranchesList()).extracting(BranchView::getResourceType).containsExactly("xa", "at");
+            assertThat(server.coordinator.listQueries().getLast().type()).isEqualTo(TransactionType.XA);
+            assertThatThrownBy(() -> grpc.list(ListRequest.newBuilder().setType("2pc").build()))
+                    .hasMessageContaining("at, tcc, xa");
         } finally {
             channel.shutdownNow();
         }

@@ -11,6 +11,10 @@ import io.holdfast.rpc.v1.Operation;
 import io.holdfast.rpc.v1.OperatorAction;
 import io.holdfast.rpc.v1.Progress;
 import io.holdfast.rpc.v1.State;
+import io.holdfast.engine.TransactionType;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Converts between the enumerations of the interface and ours. */
@@ -44,6 +48,15 @@ final class ProtoNames {
             case KIND_WORKFLOW -> TransactionKind.WORKFLOW;
             case UNRECOGNIZED -> throw unknown("kind", "KIND_TCC, KIND_SAGA, KIND_XA, KIND_MESSAGE, KIND_WORKFLOW");
         };
+    }
+
+    /** Null for any. */
+    static @Nullable TransactionType anyType(String from) {
+        List<String> names = Stream.of(TransactionType.values()).map(TransactionType::wireName).toList();
+        if (!from.isEmpty() && !names.contains(from)) {
+            throw unknown("type", String.join(", ", names));
+        }
+        return from.isEmpty() ? null : TransactionType.valueOf(from.toUpperCase(Locale.ROOT));
     }
 
     static Kind kind(TransactionKind from) {

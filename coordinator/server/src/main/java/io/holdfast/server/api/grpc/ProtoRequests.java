@@ -131,7 +131,7 @@ final class ProtoRequests {
                 time("toUnixMillis", from.getToUnixMillis()),
                 from.hasNeedsAttention() ? from.getNeedsAttention() : null, from.hasPaused() ? from.getPaused() : null,
                 from.getCursor(), from.getLimit() == 0 ? Bounds.DEFAULT_PAGE : from.getLimit(), false,
-                ProtoNames.anyKind(from.getKind()));
+                ProtoNames.anyKind(from.getKind())).withType(ProtoNames.anyType(from.getType()));
     }
 
     static BatchOrder batch(OperateAllRequest from) {
@@ -150,7 +150,8 @@ final class ProtoRequests {
                         time("filter.toUnixMillis", filter.getToUnixMillis()),
                         filter.hasNeedsAttention() ? filter.getNeedsAttention() : null,
                         filter.hasPaused() ? filter.getPaused() : null, filter.getErrorContains(), filter.getTarget(),
-                        ProtoNames.anyKind(filter.getKind()), null, "", null, null),
+                        ProtoNames.anyKind(filter.getKind()), ProtoNames.anyType(filter.getType()), "", null,
+                        null),
                 from.getDryRun(), from.hasConfirmCount() ? from.getConfirmCount() : null, from.getCursor());
     }
 

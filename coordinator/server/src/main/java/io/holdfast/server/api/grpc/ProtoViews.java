@@ -7,10 +7,12 @@ import io.holdfast.core.Branch;
 import io.holdfast.core.CallPolicy;
 import io.holdfast.core.Callback;
 import io.holdfast.core.KindTerms;
+import io.holdfast.core.Resource;
 import io.holdfast.core.TransactionSpec;
 import io.holdfast.core.WorkflowStep;
 import io.holdfast.engine.Coordinator.PendingCall;
 import io.holdfast.engine.Coordinator.TransactionView;
+import io.holdfast.engine.TransactionType;
 import io.holdfast.engine.operations.Decisions;
 import io.holdfast.rpc.v1.AuditLine;
 import io.holdfast.rpc.v1.BranchView;
@@ -62,6 +64,7 @@ final class ProtoViews {
                 .setBranchesDone(Diagnosis.branchesDone(from)).setPrepared(from.isPrepared());
         Diagnosis diagnosis = Diagnosis.ofListed(from, calls);
         to.setStateText(diagnosis.stateText()).setTarget(diagnosis.owedTarget()).setLastError(diagnosis.lastError());
+        TransactionType.of(from).forEach(type -> to.addTypes(type.wireName()));
         terms.attributes().labels().forEach(label -> to.putLabels(label.name(), label.value()));
         return to.build();
     }
@@ -136,6 +139,10 @@ final class ProtoViews {
         if (step != null) {
             to.setStep(StepView.newBuilder().setId(step.id()).setPhase(step.phase().wireName())
                     .setSucceeded(step.succeeded()));
+        }
+        Resource resource = from.resource();
+        if (resource != null) {
+            to.setResourceType(resource.type().wireName());
         }
         putAttempts(to, from, diagnosis.call(index));
         return to;
