@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Measures Holdfast beside Seata's server with the same Seata client, and prints a table. It takes about 13 minutes.
+# Measures Holdfast beside Seata's server with the same Seata client, and prints a table. It takes about 11 minutes.
 #
 #   scripts/seata-benchmark.sh
 #

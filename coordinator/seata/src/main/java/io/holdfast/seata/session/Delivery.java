@@ -9,7 +9,7 @@ import io.holdfast.seata.codec.FieldWriter;
  *
  * @param status       meaningful only for {@link End#RESPONSE}
  * @param isFromOrigin whether the connection that registered the branch has received the call and responded
- * @param clientVersion the {@link Client#version} of the receiver; meaningful only for {@link End#RESPONSE}
+ * @param clientVersion the {@link Client#version} of the receiver, which the leader of an earlier release reads during an upgrade
  */
 public record Delivery(End end, BranchStatus status, boolean isFromOrigin, int clientVersion, String error) {
 

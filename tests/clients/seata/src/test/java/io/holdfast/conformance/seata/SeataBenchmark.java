@@ -13,8 +13,8 @@ import org.junit.jupiter.api.Test;
 /** Measures Holdfast and Seata's server alternately, with the same client. {@code scripts/seata-benchmark.sh} runs it. */
 class SeataBenchmark {
 
-    private static final int ROUNDS = 3;
-    private static final int SECONDS = 8;
+    private static final int ROUNDS = 5;
+    private static final int SECONDS = 6;
     private static final int WARM_UP_SECONDS = 60;
     private static final int ROW_WRITERS = 50;
     private static final Step EMPTY = new Step("action", "empty", "");
@@ -48,7 +48,7 @@ class SeataBenchmark {
             List<Side> sides = List.of(new Side("Seata", ofSeata), new Side("Holdfast", ofHoldfast),
                     new Side("Holdfast, with the agent", withAgent));
             warmUp(sides, WARM_UP_SECONDS, tcc(64));
-            for (int writers : List.of(1, 16, 64, 256)) {
+            for (int writers : List.of(1, 64, 256)) {
                 measure("TCC, " + writers, sides, tcc(writers));
             }
             warmUp(sides, WARM_UP_SECONDS / 3, SeataBenchmark::writeOneRow);
