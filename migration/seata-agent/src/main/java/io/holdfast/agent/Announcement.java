@@ -30,6 +30,6 @@ final class Announcement {
         if (!SUPPORTED.matcher(client.version()).matches()) {
             Installation.reportFailure("Seata " + client.version() + " is not supported, so repairs may be missing");
         }
-        return Installation.isComplete() ? () -> call.returnInstead(LINE + Objects.toString(call.result(), "")) : null;
+        return Installation.fits(client) ? () -> call.returnInstead(LINE + Objects.toString(call.result(), "")) : null;
     }
 }

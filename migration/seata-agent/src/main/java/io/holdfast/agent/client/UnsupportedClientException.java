@@ -3,7 +3,7 @@ package io.holdfast.agent.client;
 import org.jspecify.annotations.Nullable;
 
 /** A repair needs a class or member that this version of the client lacks. */
-final class UnsupportedClientException extends IllegalStateException {
+public final class UnsupportedClientException extends IllegalStateException {
 
     private static final long serialVersionUID = 1;
 

@@ -1,6 +1,7 @@
 package io.holdfast.agent.hook;
 
 import io.holdfast.agent.client.Client;
+import io.holdfast.agent.client.UnsupportedClientException;
 import java.lang.instrument.ClassFileTransformer;
 import java.lang.instrument.Instrumentation;
 import java.security.ProtectionDomain;
@@ -26,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 public final class Installation implements ClassFileTransformer {
 
     private static final List<Interceptor> INTERCEPTORS = new CopyOnWriteArrayList<>();
+    private static final Set<String> HOOKED_CLASSES = ConcurrentHashMap.newKeySet();
     private static final Set<String> FAILURES = ConcurrentHashMap.newKeySet();
 
     private final List<Repair> repairs;
@@ -35,13 +37,26 @@ public final class Installation implements ClassFileTransformer {
     }
 
     public static void install(Instrumentation instrumentation, List<Repair> repairs) {
-        repairs.forEach(repair -> repair.hooks.forEach(hook -> INTERCEPTORS.add(hook.interceptor)));
+        repairs.forEach(repair -> repair.hooks.forEach(hook -> {
+            INTERCEPTORS.add(hook.interceptor);
+            HOOKED_CLASSES.add(hook.className);
+        }));
         instrumentation.addTransformer(new Installation(repairs));
         System.err.println("Holdfast agent: active for Seata's clients 1.4.2 to 2.7");
     }
 
-    /** Whether every repair has fitted the classes that the client has loaded so far. */
-    public static boolean isComplete() {
+    /**
+     * Whether every repair fits the client. This loads its classes, so that their instrumentation does not delay the first transaction
+     * beyond the timeout of a remote call.
+     */
+    public static boolean fits(Client client) {
+        for (String className : HOOKED_CLASSES) {
+            try {
+                client.type(className);
+            } catch (UnsupportedClientException | LinkageError e) {
+                // This version lacks the class, or the application lacks a library that it needs.
+            }
+        }
         return FAILURES.isEmpty();
     }
 
