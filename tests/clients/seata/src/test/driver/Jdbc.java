@@ -93,7 +93,8 @@ public final class Jdbc {
             case "addText" -> statement.addBatch(argument);
             case "update" -> results.add(prepared().executeUpdate());
             case "updateText" -> results.add(statement.executeUpdate(argument));
-            case "execute" -> results.add(prepared().execute() ? firstColumn(statement.getResultSet())
+            case "execute" -> results.add(prepared().execute()
+                    ? firstColumn(statement.getResultSet())
                     : statement.getUpdateCount());
             case "query" -> results.add(firstColumn(prepared().executeQuery()));
             case "batch" -> results.add(Arrays.toString(statement.executeBatch()));

@@ -78,7 +78,8 @@ public final class Connections {
         List<Connection> candidates = audience.stream().filter(each -> each.hasResource(call.resourceId())).toList();
         if (candidates.isEmpty() && !ResourceIds.hasHiddenCredentials(call.resourceId())) {
             // After a reconnect, the Go client does not register its resources again.
-            candidates = audience.stream().filter(each -> each.isOfGoClient() && isOfApplication(each.client(), call)).toList();
+            candidates = audience.stream().filter(each -> each.isOfGoClient() && isOfApplication(each.client(), call))
+                    .toList();
         }
         return candidates.isEmpty() ? null : candidates.get(ThreadLocalRandom.current().nextInt(candidates.size()));
     }

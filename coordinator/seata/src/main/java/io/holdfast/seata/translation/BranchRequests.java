@@ -65,7 +65,8 @@ final class BranchRequests {
 
     private static CompletableFuture<byte[]> enlist(Coordinator coordinator, Invocation invocation,
             Request.OfResource request, ResourceType type) {
-        Resource resource = new Resource(type, storedId(invocation, request), invocation.origin(), RowLocks.NONE, false);
+        Resource resource = new Resource(type, storedId(invocation, request), invocation.origin(), RowLocks.NONE,
+                false);
         return Failures.submit(coordinator, command(invocation, request, resource, 0))
                 .thenApply(reply -> reply.ofTransaction() instanceof Reply.Refused refused && !isState(refused, type)
                         ? refusal(refused)
@@ -96,7 +97,8 @@ final class BranchRequests {
     }
 
     /** Only an action reads its data in phase 2. */
-    private static Command command(Invocation invocation, Request.OfResource request, Resource resource, int waitMillis) {
+    private static Command command(Invocation invocation, Request.OfResource request, Resource resource,
+            int waitMillis) {
         ResourceType type = resource.type();
         String address = Addresses.of(type, invocation.client().application(), resource.id());
         return new Command.Enlist(request.xid(),
@@ -128,7 +130,8 @@ final class BranchRequests {
             throw new IllegalArgumentException(
                     "AT is suspended, because its locks are not shared with the coordinator at " + other);
         }
-        return options.aliases().locks(storedId, LockKeys.parse(request.lockKey(), ResourceIds.defaultSchema(storedId)));
+        return options.aliases().locks(storedId,
+                LockKeys.parse(request.lockKey(), ResourceIds.defaultSchema(storedId)));
     }
 
     private CompletableFuture<byte[]> afterWait(Coordinator coordinator, Invocation invocation, ConflictPolicy policy,

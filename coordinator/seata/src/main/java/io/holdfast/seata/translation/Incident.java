@@ -20,7 +20,8 @@ public record Incident(String name) {
     public static final Incident RESTORED_BACKUP = new Incident("RESTORED_BACKUP");
     public static final Incident RESTORED_TRANSACTION = new Incident("RESTORED_TRANSACTION");
 
-    private static final ResourceBundle ADVICE = ResourceBundle.getBundle("io.holdfast.seata.translation.incidents", Locale.ROOT);
+    private static final ResourceBundle ADVICE = ResourceBundle.getBundle("io.holdfast.seata.translation.incidents",
+            Locale.ROOT);
 
     /** Every incident that a store can contain. */
     public static List<Incident> all() {

@@ -44,7 +44,8 @@ public final class IncidentStore {
         Command begin = new Command.Begin(gid, Mode.TCC, 0, GlobalRequests.POLICY, SagaOrder.SEQUENTIAL,
                 GlobalRequests.attributes(reporter.application(), incident.name()),
                 List.of(new BranchSpec(incident.name(), address, address, Payload.EMPTY)))
-                .as(KindTerms.Managed.ofIncident(new Resource(ResourceType.TCC, subject, reporter, RowLocks.NONE, false), true));
+                .as(KindTerms.Managed
+                        .ofIncident(new Resource(ResourceType.TCC, subject, reporter, RowLocks.NONE, false), true));
         return engine.submit(begin).thenCompose(reply -> {
             if (reply instanceof Reply.Refused refused && refused.code() != ErrorCode.MODE_CONFLICT) {
                 throw new Coordinator.EngineUnavailable(refused.message());

@@ -55,7 +55,9 @@ public final class MachineRecovery {
                         : RecoveryDirection.BACKWARD);
         BranchStatus completed = sent.isCommit() ? BranchStatus.COMMITTED : BranchStatus.ROLLBACKED;
         return transport.apply(sent).thenApply(
-                delivery -> delivery.status() == completed ? new Result.Success(false) : PhaseTwo.failed(sent, delivery));
+                delivery -> delivery.status() == completed
+                        ? new Result.Success(false)
+                        : PhaseTwo.failed(sent, delivery));
     }
 
     private static BranchCall request(Call call, String resourceId, RecoveryDirection direction) {

@@ -75,11 +75,13 @@ public final class SeataServer implements AutoCloseable {
         predecessors.check();
         RestoreGuard restores = host.restores();
         Translator translator = new Translator(application -> host.coordinators().apply(principal(application)),
-                config.translation(), () -> otherCoordinator(predecessors), restores::isSuspended, clock, host.registry());
+                config.translation(), () -> otherCoordinator(predecessors), restores::isSuspended, clock,
+                host.registry());
         service = new SeataService(config.advertised(), cluster, translator, host.participants()::reachable, clock,
                 host.registry());
         host.participants()
-                .start(new PhaseTwo(service::deliver, clock), new MachineRecovery(service::deliver, host.engine()), restores);
+                .start(new PhaseTwo(service::deliver, clock), new MachineRecovery(service::deliver, host.engine()),
+                        restores);
         host.endpoints().start(service);
         listener = new Listener(new InetSocketAddress(server.listenAddress(), config.port()),
                 address -> address.isLoopbackAddress() || server.trusted().contains(address),

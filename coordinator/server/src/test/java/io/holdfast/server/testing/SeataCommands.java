@@ -61,7 +61,8 @@ public final class SeataCommands {
     public static Command incident(String gid, Incident incident) {
         BranchSpec branch = new BranchSpec(incident.name(), incident.address(), incident.address(), Payload.EMPTY);
         return begin(gid, 0,
-                KindTerms.Managed.ofIncident(new Resource(ResourceType.TCC, DATABASE, CLIENT, RowLocks.NONE, false), true),
+                KindTerms.Managed.ofIncident(new Resource(ResourceType.TCC, DATABASE, CLIENT, RowLocks.NONE, false),
+                        true),
                 branch);
     }
 

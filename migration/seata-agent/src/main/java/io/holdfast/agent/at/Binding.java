@@ -90,7 +90,8 @@ final class Binding {
             Objects.requireNonNull(SETTERS.get(name + descriptor)).invoke(statement, repeated);
         } catch (IOException | ReflectiveOperationException e) {
             throw new SQLException("Holdfast agent: the statement has to be repeated, but its parameter " + index
-                    + " cannot be set again. Retry the transaction, or bind an array or a string instead of a stream", e);
+                    + " cannot be set again. Retry the transaction, or bind an array or a string instead of a stream",
+                    e);
         }
     }
 

@@ -39,7 +39,8 @@ final class Column {
     /** The condition that the column has a value. PostgreSQL converts more types in an assignment than in a comparison. */
     Fragment isEqualTo(Fragment value, Dialect dialect) {
         String column = dialect.quote(name());
-        return dialect == Dialect.MYSQL ? value.between(column + " = (", ")")
+        return dialect == Dialect.MYSQL
+                ? value.between(column + " = (", ")")
                 : value.between(column + " = CAST(", " AS " + postgresType() + ")");
     }
 

@@ -59,7 +59,8 @@ public final class ConflictingInserts {
         Image previous = null;
         for (int attempt = 1; attempt <= Write.MAX_ATTEMPTS; attempt++) {
             // On InnoDB, a locking read of a missing row locks a gap, in which concurrent inserts would deadlock.
-            Locking locking = insert.isUpsert() || (previous != null && previous.size() > 0) ? Locking.FOR_UPDATE
+            Locking locking = insert.isUpsert() || (previous != null && previous.size() > 0)
+                    ? Locking.FOR_UPDATE
                     : Locking.NONE;
             Image before = reader.read(conditions, locking);
             Checkpoint checkpoint = write.transaction.checkpoint();

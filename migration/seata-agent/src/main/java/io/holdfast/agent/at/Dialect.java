@@ -18,12 +18,12 @@ enum Dialect {
     /** Returns null for another database. */
     static @Nullable Dialect of(String dbType) {
         switch (dbType) {
-            case "mysql":
-            case "mariadb":
+            case "mysql" :
+            case "mariadb" :
                 return MYSQL;
-            case "postgresql":
+            case "postgresql" :
                 return POSTGRESQL;
-            default:
+            default :
                 return null;
         }
     }

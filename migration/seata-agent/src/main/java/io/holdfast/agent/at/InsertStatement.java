@@ -127,7 +127,8 @@ final class InsertStatement {
         StringBuilder sql = new StringBuilder();
         ACCEPT.call(expression, CREATE_PRINTER.get(Objects.requireNonNull(write.recognizer()),
                 write.proxy instanceof PreparedStatement ? write.proxy : null, sets, sql));
-        return sets.isEmpty() ? Collections.nCopies(parameterSetCount(), new Fragment(sql.toString()))
+        return sets.isEmpty()
+                ? Collections.nCopies(parameterSetCount(), new Fragment(sql.toString()))
                 : sets.stream().map(values -> new Fragment(sql.toString(), values)).collect(Collectors.toList());
     }
 

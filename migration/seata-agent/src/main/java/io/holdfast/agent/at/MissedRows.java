@@ -50,7 +50,8 @@ public final class MissedRows {
         write.setCheck(check);
         return () -> {
             if (check.isUndone) {
-                call.returnInstead(write.input.isBatch() ? write.input.executeSeparately(write.proxy, write.target)
+                call.returnInstead(write.input.isBatch()
+                        ? write.input.executeSeparately(write.proxy, write.target)
                         : EXECUTE.call(write.executor, call.argument(0)));
             }
         };

@@ -28,8 +28,9 @@ public final class UnloggedWrites {
     private static @Nullable Completion refuse(Call call) throws SQLException {
         String sql = (String) GET_SQL.get(GET_PROXY.get(call.target()));
         if (WRITE.matcher(sql).lookingAt() && call.client().xid() != null) {
-            throw new SQLFeatureNotSupportedException("Holdfast agent: Seata's client cannot undo this statement. Use INSERT"
-                    + " with ON DUPLICATE KEY UPDATE or ON CONFLICT instead. Statement: " + sql);
+            throw new SQLFeatureNotSupportedException(
+                    "Holdfast agent: Seata's client cannot undo this statement. Use INSERT"
+                            + " with ON DUPLICATE KEY UPDATE or ON CONFLICT instead. Statement: " + sql);
         }
         return null;
     }

@@ -59,7 +59,8 @@ public final class Member {
     public static Member field(String name) {
         return new Member(name, type -> {
             Field field = findField(type, name);
-            return field == null ? null
+            return field == null
+                    ? null
                     : adapt(MethodHandles.lookup().unreflectGetter(open(field)), field.getModifiers());
         });
     }
@@ -68,7 +69,8 @@ public final class Member {
     public static Member fieldSetter(String name) {
         return new Member(name, type -> {
             Field field = findField(type, name);
-            return field == null ? null
+            return field == null
+                    ? null
                     : adapt(MethodHandles.lookup().unreflectSetter(open(field)), field.getModifiers());
         });
     }

@@ -8,8 +8,9 @@ import org.jspecify.annotations.Nullable;
 /** A property of a table because of which Seata's AT client fails to undo a write, with any coordinator. */
 enum TableDefect {
 
-    KEY_TYPE("a primary key by which the client does not find its rows, so a rollback is blocked or keeps an inserted row."
-            + " Use an integer or text key",
+    KEY_TYPE(
+            "a primary key by which the client does not find its rows, so a rollback is blocked or keeps an inserted row."
+                    + " Use an integer or text key",
             Source.COLUMNS,
             "column_key = 'PRI' and (data_type in ('uuid', 'float', 'double') or data_type regexp 'binary|blob')",
             "exists (select from pg_index where attnum = any(indkey) and indrelid = c.oid and indisprimary"
@@ -106,7 +107,8 @@ enum TableDefect {
         }
         String schema = database.currentSchema();
         List<String> tables = new ArrayList<>(find(database, source.table, "true", schema));
-        tables.removeAll(database.column("select table_name" + Source.TABLES.from + " and table_type = 'VIEW'", schema));
+        tables.removeAll(
+                database.column("select table_name" + Source.TABLES.from + " and table_type = 'VIEW'", schema));
         return tables;
     }
 
@@ -120,7 +122,8 @@ enum TableDefect {
                 : find(database, "column_name", "table_name = ?", database.currentSchema(), table);
     }
 
-    private List<String> find(Database database, String result, String scope, String... parameters) throws SQLException {
+    private List<String> find(Database database, String result, String scope, String... parameters)
+            throws SQLException {
         String condition = database.isPostgres() ? postgres : mysql;
         if (condition == null) {
             return List.of();

@@ -100,7 +100,8 @@ class BlockedRollbackTest {
 
         assertThat(run(2, "settle --incidents --reason reviewed")).contains("add --confirm-count " + count);
         assertThat(run(0, "settle --incidents --reason reviewed --confirm-count " + count))
-                .contains(count + " settled", "Review each one separately: restore").doesNotContain("cancel", "RETRIED_WRITE");
+                .contains(count + " settled", "Review each one separately: restore")
+                .doesNotContain("cancel", "RETRIED_WRITE");
 
         assertThat(run(0, "list")).contains("restore", "order").doesNotContain("doubt");
         assertThat(run(0, "show doubt-0")).contains("Incident RETRIED_WRITE", "reviewed");

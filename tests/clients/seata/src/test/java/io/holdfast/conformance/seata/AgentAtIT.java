@@ -78,8 +78,10 @@ class AgentAtIT {
     @ValueSource(strings = {"update $t set amount = 0", "delete from $t"})
     void writeOfARowThatDisplacesAnotherWithinALimitIsUndone(String write) throws Exception {
         assumeTrue(dialect.hasInnoDb());
-        assertThat(table.run(xid, "readCommitted", "begin", "prepare " + write + " where amount > ? order by id limit 1",
-                "set 12", CREDIT, "update", "commit")).isEqualTo("[1]");
+        assertThat(
+                table.run(xid, "readCommitted", "begin", "prepare " + write + " where amount > ? order by id limit 1",
+                        "set 12", CREDIT, "update", "commit"))
+                .isEqualTo("[1]");
 
         table.rollBack(xid);
 
@@ -128,7 +130,8 @@ class AgentAtIT {
     @Tag("nightly")
     @Test
     void reusedInsertUndoesOnlyItsOwnRows() throws Exception {
-        table.run(xid, "prepare insert into $t (id, code) values (?, ?)", "set 1 unused", "set 3 c", "update", "set 4 d",
+        table.run(xid, "prepare insert into $t (id, code) values (?, ?)", "set 1 unused", "set 3 c", "update",
+                "set 4 d",
                 "update");
 
         table.rollBack(xid);
@@ -199,7 +202,8 @@ class AgentAtIT {
     @Tag("nightly")
     @Test
     void writeWithoutAnUndoLogIsRefused() throws Exception {
-        String sql = dialect.hasInnoDb() ? "replace into $t values (1, 'a', 0)"
+        String sql = dialect.hasInnoDb()
+                ? "replace into $t values (1, 'a', 0)"
                 : "merge into $t t using (select 1 as id) s on (t.id = s.id) when matched then update set amount = 0";
 
         // Some client versions refuse it themselves.

@@ -140,7 +140,8 @@ class AgentAtInsertsIT {
     @Tag("nightly")
     @Test
     void batchThatUpsertsANewRowTwiceIsUndone() throws Exception {
-        table.run(xid, "begin", upsert("(code, amount) values (?, ?)", "code"), "add c 1", "add c 2", "add a 3", "batch",
+        table.run(xid, "begin", upsert("(code, amount) values (?, ?)", "code"), "add c 1", "add c 2", "add a 3",
+                "batch",
                 "commit");
         assertThat(table.column("select amount from $t order by code")).containsExactly("13", "20", "3");
 
@@ -191,7 +192,8 @@ class AgentAtInsertsIT {
     }
 
     private String ignore(String values) {
-        return dialect.hasInnoDb() ? "prepare insert ignore into $t " + values
+        return dialect.hasInnoDb()
+                ? "prepare insert ignore into $t " + values
                 : "prepare insert into $t " + values + " on conflict do nothing";
     }
 

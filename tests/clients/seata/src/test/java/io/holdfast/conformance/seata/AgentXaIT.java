@@ -226,7 +226,8 @@ class AgentXaIT {
         bank.scenario(xid, "XaScripts.inSpring", other.update(1));
         String session = run("open", "begin", account.update(1),
                 dialect.hasInnoDb() ? "select connection_id()" : "select pg_backend_pid()", "commit").strip();
-        database.execute(dialect.hasInnoDb() ? "kill " + session : "select pg_terminate_backend(" + session + ", 9000)");
+        database.execute(
+                dialect.hasInnoDb() ? "kill " + session : "select pg_terminate_backend(" + session + ", 9000)");
         assertThat(run("close")).isEqualTo(failed("close"));
         assertThatThrownBy(() -> bank.commit(xid)).isInstanceOf(ClientException.class);
         assertRolledBack();
