@@ -93,7 +93,7 @@ public final class ConflictingInserts {
             previous = before;
         }
         throw write.refuse("the rows that an INSERT has written cannot be found by its unique keys, so a rollback"
-                + " could not undo it. Give each key exactly as its column stores it");
+                + " could not undo it. Give each key exactly as its column stores it, not through an expression index");
     }
 
     private Difference readDifference(Image before, RowCount count, Locking locking) {
