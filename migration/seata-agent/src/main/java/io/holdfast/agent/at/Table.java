@@ -11,6 +11,7 @@ import java.util.stream.Collectors;
 /** The client's metadata of the table that an executor writes. */
 final class Table {
 
+    private static final Member CACHED_META = Member.field("tableMeta");
     private static final Member GET_META = Member.method("getTableMeta");
     private static final Member GET_COLUMNS = Member.method("getAllColumns");
     private static final Member GET_INDEXES = Member.method("getAllIndexes");
@@ -21,7 +22,9 @@ final class Table {
     final Object meta;
 
     Table(Object executor) {
-        meta = GET_META.get(executor);
+        // Even with cached metadata, the client's getter prints the table name, for which its parser loads a keyword file.
+        Object cached = CACHED_META.call(executor);
+        meta = cached == null ? GET_META.get(executor) : cached;
     }
 
     List<Column> columns() {
