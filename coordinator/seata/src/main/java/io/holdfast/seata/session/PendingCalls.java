@@ -7,7 +7,6 @@ import io.holdfast.seata.codec.Messages;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
@@ -29,9 +28,9 @@ public final class PendingCalls {
         Pending sent = new Pending(receiver, nextFrameId(), isToOrigin, new CompletableFuture<>());
         // The call of an earlier leader ends by its timeout.
         pending.put(key, sent);
-        var unused = sent.end()
-                .completeOnTimeout(Delivery.without(Delivery.End.TIMEOUT), call.timeoutMillis(), TimeUnit.MILLISECONDS)
-                .thenRun(() -> pending.remove(key, sent));
+        Timeouts.unlessDone(sent.end(), call.timeoutMillis(),
+                () -> sent.end().complete(Delivery.without(Delivery.End.TIMEOUT)));
+        var unused = sent.end().thenRun(() -> pending.remove(key, sent));
         receiver.write(new Frame(Frame.Kind.REQUEST, sent.frameId(), body));
         if (!receiver.isOpen()) {
             sent.end().complete(Delivery.without(Delivery.End.CONNECTION_LOST));

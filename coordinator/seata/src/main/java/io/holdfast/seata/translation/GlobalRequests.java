@@ -19,11 +19,11 @@ import io.holdfast.seata.codec.Messages;
 import io.holdfast.seata.codec.Request;
 import io.holdfast.seata.session.Client;
 import io.holdfast.seata.session.Invocation;
+import io.holdfast.seata.session.Timeouts;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** Translates the requests of transaction managers. Thread-safe. */
@@ -98,7 +98,9 @@ final class GlobalRequests {
         }
         if (decided.branches().stream().allMatch(branch -> typeOf(branch) == ResourceType.TCC)) {
             // It does not wait for the log entry with the last response.
-            return coordinator.whenDelivered(decided).orTimeout(PHASE_TWO_WAIT_MILLIS, TimeUnit.MILLISECONDS)
+            CompletableFuture<@Nullable Transaction> delivered = coordinator.whenDelivered(decided);
+            Timeouts.unlessDone(delivered, PHASE_TWO_WAIT_MILLIS, () -> delivered.cancel(false));
+            return delivered
                     .handle((done, failure) -> done == null ? GlobalStatus.COMMIT_RETRYING : GlobalStatus.COMMITTED);
         }
         return Awaiting
