@@ -16,6 +16,7 @@
     <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-store</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-raft</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-cli</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-agent</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-move</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-simulator</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-fence</artifactId><scope>test</scope></dependency>

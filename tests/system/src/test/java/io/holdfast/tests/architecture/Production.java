@@ -57,7 +57,7 @@ final class Production implements ImportOption {
                     Set.of("api", "core", "wire", "rpc", "engine", "log", "raft", "store", "server", "client", "fence",
                             "components", "testkit")),
             Map.entry("cli",
-                    Set.of("agent", "api", "discovery", "check", "fence", "move", "core", "wire", "rpc", "engine",
+                    Set.of("api", "discovery", "check", "fence", "move", "core", "wire", "rpc", "engine",
                             "files",
                             "log",
                             "store", "server",
