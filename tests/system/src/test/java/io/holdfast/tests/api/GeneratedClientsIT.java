@@ -28,8 +28,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("nightly")
 class GeneratedClientsIT {
 
-    private static final Path GENERATOR = Path.of(System.getProperty("holdfast.root", "../.."), "tests/system/target",
-            "openapi-generator-cli.jar");
+    private static final Path GENERATOR = Path.of(System.getProperty("holdfast.root", "../.."), "tests/system",
+            System.getProperty("holdfast.target", "target"), "openapi-generator-cli.jar");
     private static final Path JAVA = Path.of(System.getProperty("java.home"), "bin", "java");
     private static final Duration LIMIT = Duration.ofMinutes(5);
 
