@@ -26,12 +26,19 @@
     <module>coordinator/store</module>
     <module>coordinator/raft</module>
     <module>coordinator/config</module>
+    <module>coordinator/auth</module>
     <module>coordinator/etcd</module>
     <module>coordinator/protocol</module>
     <module>coordinator/discovery</module>
     <module>coordinator/console</module>
     <module>coordinator/seata</module>
-    <module>coordinator/server</module>
+    <module>coordinator/runtime</module>
+    <module>coordinator/admission</module>
+    <module>coordinator/delivery</module>
+    <module>coordinator/admin</module>
+    <module>coordinator/ingress</module>
+    <module>coordinator/dtm</module>
+    <module>coordinator/node</module>
     <module>tools/simulator</module>
     <module>tools/local-servers</module>
     <module>tests/fixtures</module>
@@ -150,7 +157,14 @@
       <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-log</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-store</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-raft</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-server</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-auth</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-runtime</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-admission</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-delivery</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-admin</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-ingress</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-dtm</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-node</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-fence</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-spring-boot-starter</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-test</artifactId><version>${project.version}</version></dependency>

@@ -18,7 +18,7 @@ cd "$(dirname "${BASH_SOURCE[0]}")/.."
 config=$PWD/scripts/config
 cache=$PWD/target/lint
 console=coordinator/console/src/main/resources/io/holdfast/console/js
-openapi=coordinator/server/src/main/resources/io/holdfast/server/api/rest/openapi.json
+openapi=coordinator/ingress/src/main/resources/io/holdfast/ingress/rest/openapi.json
 status=0
 
 abort() { # exit code, message

@@ -8,7 +8,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>holdfast-config</artifactId>
-  <description>YAML parsing, access tokens and TLS files for the server and the migration controller</description>
+  <description>YAML parsing and TLS files for the server and the migration tools</description>
   <dependencies>
     <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-api</artifactId></dependency>
     <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-files</artifactId></dependency>

@@ -15,7 +15,7 @@
     <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-etcd</artifactId></dependency>
     <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-discovery</artifactId></dependency>
     <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-console</artifactId></dependency>
-    <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-config</artifactId></dependency>
+    <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-auth</artifactId></dependency>
     <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-protocol</artifactId></dependency>
     <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-files</artifactId></dependency>
     <dependency><groupId>com.linecorp.armeria</groupId><artifactId>armeria</artifactId></dependency>

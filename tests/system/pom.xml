@@ -10,7 +10,7 @@
   <artifactId>holdfast-tests</artifactId>
   <description>Architecture rules and tests on real processes</description>
   <dependencies>
-    <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-server</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-node</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-examples</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-testkit</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-store</artifactId><scope>test</scope></dependency>

@@ -14,7 +14,7 @@
     <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-log</artifactId></dependency>
     <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-raft</artifactId></dependency>
     <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-store</artifactId></dependency>
-    <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-server</artifactId></dependency>
+    <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-node</artifactId></dependency>
     <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-rpc</artifactId></dependency>
     <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-client</artifactId></dependency>
     <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-components</artifactId></dependency>

@@ -1,4 +1,4 @@
-/** Configuration parsing and access checks that the server and the migration controller share. */
+/** Configuration parsing that the server and the migration tools share. */
 @NullMarked
 package io.holdfast.config;
 

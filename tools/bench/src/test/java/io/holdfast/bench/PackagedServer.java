@@ -1,7 +1,7 @@
 package io.holdfast.bench;
 
-import io.holdfast.server.ServerCommand;
-import io.holdfast.server.node.Nodes;
+import io.holdfast.node.ServerCommand;
+import io.holdfast.node.engine.Nodes;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 

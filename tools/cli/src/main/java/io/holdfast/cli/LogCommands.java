@@ -1,7 +1,7 @@
 package io.holdfast.cli;
 
 import io.holdfast.cli.client.CommandGroup;
-import io.holdfast.server.data.LogDumpCommand;
+import io.holdfast.node.data.LogDumpCommand;
 import picocli.CommandLine.Command;
 
 /** {@code holdfast log}. */

@@ -2,9 +2,9 @@ package io.holdfast.cli;
 
 import io.holdfast.cli.client.CommandGroup;
 import io.holdfast.cli.operator.BackupCommand;
-import io.holdfast.server.backup.RestoreCommand;
-import io.holdfast.server.data.StoreCreateCommand;
-import io.holdfast.server.data.StoreVerifyCommand;
+import io.holdfast.node.backup.RestoreCommand;
+import io.holdfast.node.data.StoreCreateCommand;
+import io.holdfast.node.data.StoreVerifyCommand;
 import picocli.CommandLine.Command;
 
 /** {@code holdfast store}. */

@@ -76,4 +76,9 @@ public final class DtmIds {
         }
         return id;
     }
+
+    /** The business key that admits only one spelling of a gid. It has the name of a tenant in lower case. */
+    public static String businessKey(String gid) {
+        return folded(gid) + "#dtm";
+    }
 }

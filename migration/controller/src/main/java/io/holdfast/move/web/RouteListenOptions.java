@@ -1,11 +1,11 @@
 package io.holdfast.move.web;
 
 import com.linecorp.armeria.common.HttpMethod;
-import io.holdfast.config.AccessToken;
-import io.holdfast.config.DtmOperationClasses;
-import io.holdfast.config.OperationClass;
-import io.holdfast.config.OperationTable;
-import io.holdfast.config.TrustedNetworks;
+import io.holdfast.auth.AccessToken;
+import io.holdfast.auth.DtmOperationClasses;
+import io.holdfast.auth.OperationClass;
+import io.holdfast.auth.OperationTable;
+import io.holdfast.auth.TrustedNetworks;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;

@@ -3,7 +3,7 @@ package io.holdfast.tests.api;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.components.FreePort;
-import io.holdfast.server.api.rest.RestEndpoints;
+import io.holdfast.ingress.rest.RestEndpoints;
 import io.holdfast.tests.process.Participant;
 import io.holdfast.tests.process.ServerProcess;
 import java.io.InputStream;

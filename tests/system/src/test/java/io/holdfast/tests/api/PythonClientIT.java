@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.components.FreePort;
 import io.holdfast.components.Python;
-import io.holdfast.server.api.rest.RestEndpoints;
+import io.holdfast.ingress.rest.RestEndpoints;
 import io.holdfast.testkit.component.Components;
 import io.holdfast.tests.process.Participant;
 import io.holdfast.tests.process.ServerProcess;

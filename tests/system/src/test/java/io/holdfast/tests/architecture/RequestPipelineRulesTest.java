@@ -6,7 +6,7 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
-import io.holdfast.server.http.RequestPipeline;
+import io.holdfast.ingress.http.RequestPipeline;
 
 /** A decorator that is registered directly with Armeria would not apply to the fast path. */
 @ArchTag("alone")

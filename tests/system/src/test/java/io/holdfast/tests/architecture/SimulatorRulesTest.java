@@ -61,7 +61,7 @@ class SimulatorRulesTest {
     @ArchTest
     static final ArchRule itsWorkersLeaseAsThoseOfTheServer = classes().that()
             .haveFullyQualifiedName("io.holdfast.simulator.SimSession").or()
-            .haveFullyQualifiedName("io.holdfast.server.worker.WorkerSession").should()
+            .haveFullyQualifiedName("io.holdfast.delivery.worker.WorkerSession").should()
             .callMethod(LeasedCalls.class, "send", Object.class, int.class, long.class)
             .andShould().callMethod(LeasedCalls.class, "giveUp", long.class);
 
@@ -69,14 +69,14 @@ class SimulatorRulesTest {
     static final ArchRule itsWorkersKeepToTheirLeasesAsThoseOfTheServer = classes().that()
             .haveFullyQualifiedName("io.holdfast.simulator.SimLink").or()
             .haveFullyQualifiedName("io.holdfast.client.internal.remote.ParticipantStream$Connection").or()
-            .haveFullyQualifiedName("io.holdfast.server.worker.NodeLink").should()
+            .haveFullyQualifiedName("io.holdfast.delivery.worker.NodeLink").should()
             .callMethod(Lease.class, "isValid", long.class);
 
     @ArchTest
     static final ArchRule itsWorkersCountTheirPingsAsThoseOfTheServer = classes().that()
             .haveFullyQualifiedName("io.holdfast.simulator.SimLink").or()
             .haveFullyQualifiedName("io.holdfast.client.internal.remote.ParticipantStream$Connection").or()
-            .haveFullyQualifiedName("io.holdfast.server.worker.NodeLink$Stream").should()
+            .haveFullyQualifiedName("io.holdfast.delivery.worker.NodeLink$Stream").should()
             .dependOnClassesThat().areAssignableTo(Pings.class);
 
     @ArchTest

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.linecorp.armeria.client.WebClient;
 import com.linecorp.armeria.server.Server;
-import io.holdfast.server.identity.SettingsCredentials;
+import io.holdfast.admission.identity.SettingsCredentials;
 import io.holdfast.tests.process.Cli;
 import io.holdfast.tests.process.Eventually;
 import io.holdfast.tests.process.Place;

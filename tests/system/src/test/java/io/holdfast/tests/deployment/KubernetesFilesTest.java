@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.holdfast.server.ServerCommand;
-import io.holdfast.server.config.ClusterConfig;
-import io.holdfast.server.config.ServerConfig;
+import io.holdfast.node.ServerCommand;
+import io.holdfast.node.config.ClusterConfig;
+import io.holdfast.node.config.ServerConfig;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -151,7 +151,7 @@ class KubernetesFilesTest {
 
     private static Set<String> documentedPaths() throws IOException {
         try (InputStream document = Objects.requireNonNull(
-                ServerCommand.class.getResourceAsStream("/io/holdfast/server/api/rest/openapi.json"))) {
+                ServerCommand.class.getResourceAsStream("/io/holdfast/ingress/rest/openapi.json"))) {
             return new ObjectMapper().readTree(document).path("paths").properties().stream()
                     .map(Map.Entry::getKey).collect(Collectors.toSet());
         }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.holdfast.cli.worker.WorkerCommand;
-import io.holdfast.server.config.ServerConfig;
+import io.holdfast.node.config.ServerConfig;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -3,10 +3,10 @@ package io.holdfast.tests.deployment;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.holdfast.server.ServerCommand;
-import io.holdfast.server.config.ConfigLoader;
-import io.holdfast.server.config.ServerConfig;
-import io.holdfast.server.config.Setting;
+import io.holdfast.node.ServerCommand;
+import io.holdfast.node.config.ConfigLoader;
+import io.holdfast.node.config.ServerConfig;
+import io.holdfast.node.config.Setting;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

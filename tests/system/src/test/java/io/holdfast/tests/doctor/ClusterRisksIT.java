@@ -3,9 +3,9 @@ package io.holdfast.tests.doctor;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.holdfast.server.health.CheckResult;
-import io.holdfast.server.health.Finding;
-import io.holdfast.server.health.Risk;
+import io.holdfast.admin.health.CheckResult;
+import io.holdfast.admin.health.Finding;
+import io.holdfast.admin.health.Risk;
 import io.holdfast.tests.faults.FaultyLibc;
 import io.holdfast.tests.process.Cli;
 import io.holdfast.tests.process.Eventually;

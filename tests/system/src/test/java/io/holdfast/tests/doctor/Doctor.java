@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.holdfast.admin.health.CheckResult;
+import io.holdfast.admin.health.Finding;
+import io.holdfast.admin.health.HealthReport;
+import io.holdfast.admin.health.Risk;
+import io.holdfast.admission.identity.SettingsCredentials;
 import io.holdfast.components.FreePort;
-import io.holdfast.server.health.CheckResult;
-import io.holdfast.server.health.Finding;
-import io.holdfast.server.health.HealthReport;
-import io.holdfast.server.health.Risk;
-import io.holdfast.server.identity.SettingsCredentials;
 import io.holdfast.tests.process.ApiWire;
 import io.holdfast.tests.process.Cli;
 import io.holdfast.tests.process.Eventually;

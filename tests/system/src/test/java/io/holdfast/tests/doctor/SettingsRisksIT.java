@@ -2,8 +2,8 @@ package io.holdfast.tests.doctor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.holdfast.server.health.Finding;
-import io.holdfast.server.health.Risk;
+import io.holdfast.admin.health.Finding;
+import io.holdfast.admin.health.Risk;
 import io.holdfast.tests.process.Place;
 import java.nio.file.Files;
 import java.nio.file.Path;

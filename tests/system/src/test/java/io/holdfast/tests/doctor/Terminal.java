@@ -2,8 +2,8 @@ package io.holdfast.tests.doctor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.admin.health.ShellCommand;
 import io.holdfast.components.Programs;
-import io.holdfast.server.health.ShellCommand;
 import io.holdfast.testkit.component.Components;
 import io.holdfast.testkit.component.Yq;
 import io.holdfast.tests.process.Cli;

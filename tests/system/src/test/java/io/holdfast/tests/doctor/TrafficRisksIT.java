@@ -2,12 +2,12 @@ package io.holdfast.tests.doctor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.admin.health.CheckResult;
+import io.holdfast.admin.health.Finding;
+import io.holdfast.admin.health.Risk;
+import io.holdfast.admission.identity.SettingsCredentials;
 import io.holdfast.router.journal.Database;
 import io.holdfast.router.journal.JournalId;
-import io.holdfast.server.health.CheckResult;
-import io.holdfast.server.health.Finding;
-import io.holdfast.server.health.Risk;
-import io.holdfast.server.identity.SettingsCredentials;
 import io.holdfast.testkit.OtlpReceiver;
 import io.holdfast.tests.process.Cli;
 import io.holdfast.tests.process.Eventually;

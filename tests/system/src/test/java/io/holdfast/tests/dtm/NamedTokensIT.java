@@ -3,9 +3,9 @@ package io.holdfast.tests.dtm;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
+import io.holdfast.admission.identity.SettingsCredentials;
 import io.holdfast.components.FreePort;
 import io.holdfast.components.Python;
-import io.holdfast.server.identity.SettingsCredentials;
 import io.holdfast.testkit.component.Components;
 import io.holdfast.tests.process.Eventually;
 import io.holdfast.tests.process.ServerProcess;

@@ -3,7 +3,7 @@ package io.holdfast.tests.process;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.holdfast.server.api.rest.RestEndpoints;
+import io.holdfast.ingress.rest.RestEndpoints;
 import io.holdfast.testkit.openapi.OpenApiContract;
 import io.holdfast.tests.process.DtmWire.Answer;
 import java.io.IOException;

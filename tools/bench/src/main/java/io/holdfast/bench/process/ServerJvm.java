@@ -1,6 +1,6 @@
 package io.holdfast.bench.process;
 
-import io.holdfast.server.data.KnownStores;
+import io.holdfast.node.data.KnownStores;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.net.InetAddress;

@@ -1,5 +1,8 @@
 package io.holdfast.cli.check;
 
+import io.holdfast.admission.address.AddressGuard;
+import io.holdfast.admission.address.AllowList;
+import io.holdfast.admission.address.NameResolver;
 import io.holdfast.api.Mode;
 import io.holdfast.api.Operation;
 import io.holdfast.check.Invariant;
@@ -10,12 +13,9 @@ import io.holdfast.cli.client.Json;
 import io.holdfast.cli.client.TerminalText;
 import io.holdfast.core.Attributes.Header;
 import io.holdfast.core.Payload;
+import io.holdfast.delivery.participant.HttpParticipants;
 import io.holdfast.engine.operations.ApiProblem;
 import io.holdfast.engine.operations.Bounds;
-import io.holdfast.server.participant.AddressGuard;
-import io.holdfast.server.participant.AllowList;
-import io.holdfast.server.participant.HttpParticipants;
-import io.holdfast.server.participant.NameResolver;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
 import java.io.PrintWriter;

@@ -1,11 +1,11 @@
 package io.holdfast.cli.check;
 
+import io.holdfast.admission.address.AddressGuard;
+import io.holdfast.admission.address.AddressRejected;
+import io.holdfast.admission.address.AllowList;
 import io.holdfast.api.ErrorCode;
 import io.holdfast.core.BranchSpec;
 import io.holdfast.core.Payload;
-import io.holdfast.server.participant.AddressGuard;
-import io.holdfast.server.participant.AddressRejected;
-import io.holdfast.server.participant.AllowList;
 import java.net.InetAddress;
 import java.net.URI;
 import java.net.UnknownHostException;

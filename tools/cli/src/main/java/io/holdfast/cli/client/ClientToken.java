@@ -1,6 +1,6 @@
 package io.holdfast.cli.client;
 
-import io.holdfast.config.AccessToken;
+import io.holdfast.auth.AccessToken;
 import io.holdfast.config.ConfigException;
 import io.holdfast.files.TextFile;
 import java.io.IOException;

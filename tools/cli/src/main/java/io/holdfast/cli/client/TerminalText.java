@@ -1,6 +1,6 @@
 package io.holdfast.cli.client;
 
-import io.holdfast.server.process.ShellText;
+import io.holdfast.runtime.process.ShellText;
 
 /** Makes external text safe for a terminal and for a shell command, by the same rules as the server's health report. */
 public final class TerminalText {

@@ -1,7 +1,7 @@
 package io.holdfast.cli.cluster;
 
-import io.holdfast.server.process.OwnerOnly;
-import io.holdfast.server.process.StopSignal;
+import io.holdfast.runtime.process.OwnerOnly;
+import io.holdfast.runtime.process.StopSignal;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.URI;

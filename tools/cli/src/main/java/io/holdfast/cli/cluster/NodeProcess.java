@@ -1,7 +1,7 @@
 package io.holdfast.cli.cluster;
 
-import io.holdfast.server.data.KnownStores;
-import io.holdfast.server.process.JavaCommand;
+import io.holdfast.node.data.KnownStores;
+import io.holdfast.runtime.process.JavaCommand;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,9 +1,9 @@
 package io.holdfast.cli.doctor;
 
+import io.holdfast.admin.health.CheckResult;
+import io.holdfast.admin.health.Finding;
+import io.holdfast.admin.health.Risk;
 import io.holdfast.cli.client.TerminalText;
-import io.holdfast.server.health.CheckResult;
-import io.holdfast.server.health.Finding;
-import io.holdfast.server.health.Risk;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;

@@ -1,11 +1,11 @@
 package io.holdfast.cli.doctor;
 
+import io.holdfast.admin.health.CheckResult;
+import io.holdfast.admin.health.Risk;
+import io.holdfast.admin.health.ShellCommand;
 import io.holdfast.cli.client.TerminalText;
 import io.holdfast.move.MigrationReview;
 import io.holdfast.move.MoveException;
-import io.holdfast.server.health.CheckResult;
-import io.holdfast.server.health.Risk;
-import io.holdfast.server.health.ShellCommand;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 

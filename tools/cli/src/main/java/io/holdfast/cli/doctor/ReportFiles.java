@@ -1,8 +1,8 @@
 package io.holdfast.cli.doctor;
 
+import io.holdfast.admin.health.HealthReport;
 import io.holdfast.cli.client.ServerClient;
 import io.holdfast.files.DurableFiles;
-import io.holdfast.server.health.HealthReport;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;

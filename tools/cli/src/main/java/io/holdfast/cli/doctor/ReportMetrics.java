@@ -1,7 +1,7 @@
 package io.holdfast.cli.doctor;
 
-import io.holdfast.server.health.CheckResult;
-import io.holdfast.server.health.HealthReport;
+import io.holdfast.admin.health.CheckResult;
+import io.holdfast.admin.health.HealthReport;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;

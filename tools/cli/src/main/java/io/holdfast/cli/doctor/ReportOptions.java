@@ -1,14 +1,14 @@
 package io.holdfast.cli.doctor;
 
+import io.holdfast.admin.health.CheckResult;
+import io.holdfast.admin.health.HealthReport;
+import io.holdfast.admin.health.HealthReporter;
+import io.holdfast.admin.health.NodeChecks;
+import io.holdfast.admin.health.Risk;
+import io.holdfast.admin.health.Thresholds;
 import io.holdfast.cli.client.ClientException;
 import io.holdfast.cli.client.ServerClient;
 import io.holdfast.move.settings.TimeText;
-import io.holdfast.server.health.CheckResult;
-import io.holdfast.server.health.HealthReport;
-import io.holdfast.server.health.HealthReporter;
-import io.holdfast.server.health.NodeChecks;
-import io.holdfast.server.health.Risk;
-import io.holdfast.server.health.Thresholds;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,9 +1,9 @@
 package io.holdfast.cli.doctor;
 
+import io.holdfast.admin.health.CheckResult;
+import io.holdfast.admin.health.Finding;
+import io.holdfast.admin.health.HealthReport;
 import io.holdfast.cli.client.TerminalText;
-import io.holdfast.server.health.CheckResult;
-import io.holdfast.server.health.Finding;
-import io.holdfast.server.health.HealthReport;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

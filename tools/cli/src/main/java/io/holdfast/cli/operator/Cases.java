@@ -6,7 +6,7 @@ import io.holdfast.api.Ids;
 import io.holdfast.cli.client.ClientException;
 import io.holdfast.cli.client.Json;
 import io.holdfast.cli.client.ServerClient;
-import io.holdfast.server.api.rest.SeataStatusEndpoint;
+import io.holdfast.ingress.rest.SeataStatusEndpoint;
 import java.util.Optional;
 
 /** Reads one transaction with all its details. */

@@ -1,5 +1,7 @@
 package io.holdfast.cli.operator;
 
+import io.holdfast.admin.health.CheckResult;
+import io.holdfast.admin.health.HealthReport;
 import io.holdfast.cli.client.ClientException;
 import io.holdfast.cli.client.ServerClient;
 import io.holdfast.cli.client.ServerOptions;
@@ -7,8 +9,6 @@ import io.holdfast.cli.doctor.ReportFiles;
 import io.holdfast.cli.doctor.ReportOptions;
 import io.holdfast.cli.doctor.ReportText;
 import io.holdfast.cli.reconcile.FenceOptions;
-import io.holdfast.server.health.CheckResult;
-import io.holdfast.server.health.HealthReport;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.Objects;

@@ -1,7 +1,7 @@
 package io.holdfast.cli.operator;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.holdfast.server.api.Secrets;
+import io.holdfast.admission.access.Secrets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

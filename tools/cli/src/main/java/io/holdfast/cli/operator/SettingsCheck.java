@@ -1,15 +1,15 @@
 package io.holdfast.cli.operator;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.admission.settings.Settings;
+import io.holdfast.admission.settings.SettingsDocument;
+import io.holdfast.admission.settings.SettingsParser;
 import io.holdfast.cli.client.ClientException;
 import io.holdfast.cli.client.ServerClient;
 import io.holdfast.cli.client.ServerOptions;
 import io.holdfast.config.ConfigException;
 import io.holdfast.files.TextFile;
-import io.holdfast.server.ops.SettingsEndpoints;
-import io.holdfast.server.settings.Settings;
-import io.holdfast.server.settings.SettingsDocument;
-import io.holdfast.server.settings.SettingsParser;
+import io.holdfast.ingress.rest.SettingsEndpoints;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;

@@ -1,14 +1,14 @@
 package io.holdfast.cli.operator;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.admission.settings.Fingerprints;
+import io.holdfast.admission.settings.NamedToken;
+import io.holdfast.admission.settings.Settings;
 import io.holdfast.api.State;
 import io.holdfast.api.internal.TenantNames;
+import io.holdfast.auth.Principal;
 import io.holdfast.cli.client.ClientException;
 import io.holdfast.cli.client.ServerClient;
-import io.holdfast.config.Principal;
-import io.holdfast.server.settings.Fingerprints;
-import io.holdfast.server.settings.NamedToken;
-import io.holdfast.server.settings.Settings;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;

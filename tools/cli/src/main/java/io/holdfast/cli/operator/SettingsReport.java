@@ -1,10 +1,10 @@
 package io.holdfast.cli.operator;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.holdfast.admission.settings.Settings;
+import io.holdfast.admission.settings.SettingsDocument;
 import io.holdfast.cli.client.Json;
 import io.holdfast.cli.client.TerminalText;
-import io.holdfast.server.settings.Settings;
-import io.holdfast.server.settings.SettingsDocument;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.holdfast.cli.reconcile;
 
+import io.holdfast.admin.health.CheckResult;
 import io.holdfast.api.internal.Durations;
 import io.holdfast.cli.client.ServerClient;
 import io.holdfast.cli.jdbc.DatabaseUrl;
-import io.holdfast.server.health.CheckResult;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

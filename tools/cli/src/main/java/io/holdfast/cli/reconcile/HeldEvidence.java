@@ -1,11 +1,11 @@
 package io.holdfast.cli.reconcile;
 
+import io.holdfast.admin.health.CheckResult;
+import io.holdfast.admin.health.Names;
+import io.holdfast.admin.health.ShellCommand;
 import io.holdfast.api.Decision;
 import io.holdfast.cli.client.ClientException;
 import io.holdfast.fence.internal.state.BranchState;
-import io.holdfast.server.health.CheckResult;
-import io.holdfast.server.health.Names;
-import io.holdfast.server.health.ShellCommand;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.EnumSet;

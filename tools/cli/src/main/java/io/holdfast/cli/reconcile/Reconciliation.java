@@ -1,13 +1,13 @@
 package io.holdfast.cli.reconcile;
 
+import io.holdfast.admin.health.CheckResult;
+import io.holdfast.admin.health.Risk;
 import io.holdfast.cli.client.ClientException;
 import io.holdfast.cli.client.ServerClient;
 import io.holdfast.cli.jdbc.DatabaseUrl;
 import io.holdfast.fence.FenceSettings;
 import io.holdfast.fence.internal.dialect.SqlDialect;
 import io.holdfast.fence.internal.jdbc.SqlErrors;
-import io.holdfast.server.health.CheckResult;
-import io.holdfast.server.health.Risk;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;

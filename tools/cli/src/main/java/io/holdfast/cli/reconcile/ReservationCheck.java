@@ -1,11 +1,11 @@
 package io.holdfast.cli.reconcile;
 
+import io.holdfast.admin.health.CheckResult;
 import io.holdfast.api.Decision;
 import io.holdfast.cli.client.ClientException;
 import io.holdfast.fence.internal.sdk.MessageMarkers;
 import io.holdfast.fence.internal.state.BranchState;
 import io.holdfast.fence.internal.table.FenceIds;
-import io.holdfast.server.health.CheckResult;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;

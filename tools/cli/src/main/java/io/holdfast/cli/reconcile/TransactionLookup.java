@@ -6,7 +6,7 @@ import io.holdfast.api.Ids;
 import io.holdfast.api.State;
 import io.holdfast.cli.client.ClientException;
 import io.holdfast.cli.client.ServerClient;
-import io.holdfast.server.worker.WorkerEndpoints;
+import io.holdfast.ingress.rest.WorkerEndpoints;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;

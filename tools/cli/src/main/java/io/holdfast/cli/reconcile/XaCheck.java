@@ -1,10 +1,10 @@
 package io.holdfast.cli.reconcile;
 
+import io.holdfast.admin.health.CheckResult;
+import io.holdfast.admin.health.ShellCommand;
 import io.holdfast.cli.client.ClientException;
 import io.holdfast.fence.internal.xa.XaDatabase;
 import io.holdfast.fence.internal.xa.Xid;
-import io.holdfast.server.health.CheckResult;
-import io.holdfast.server.health.ShellCommand;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;

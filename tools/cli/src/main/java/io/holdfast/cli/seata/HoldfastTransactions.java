@@ -6,7 +6,7 @@ import io.holdfast.api.State;
 import io.holdfast.cli.client.ClientException;
 import io.holdfast.cli.client.ServerClient;
 import io.holdfast.cli.seata.Finding.Status;
-import io.holdfast.server.api.rest.SeataStatusEndpoint;
+import io.holdfast.ingress.rest.SeataStatusEndpoint;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;

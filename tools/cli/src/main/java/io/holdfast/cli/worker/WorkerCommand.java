@@ -1,19 +1,19 @@
 package io.holdfast.cli.worker;
 
+import io.holdfast.admission.address.AddressGuard;
+import io.holdfast.admission.address.AllowList;
+import io.holdfast.admission.address.NameResolver;
 import io.holdfast.cli.client.ClientException;
 import io.holdfast.cli.client.ServersOptions;
 import io.holdfast.config.ConfigException;
+import io.holdfast.delivery.participant.HttpParticipants;
+import io.holdfast.delivery.worker.Worker;
 import io.holdfast.discovery.Discovery;
 import io.holdfast.discovery.DiscoveryConfig;
 import io.holdfast.discovery.DiscoveryOptions;
-import io.holdfast.server.participant.AddressGuard;
-import io.holdfast.server.participant.AllowList;
-import io.holdfast.server.participant.HttpParticipants;
-import io.holdfast.server.participant.NameResolver;
-import io.holdfast.server.process.StandardStreams;
-import io.holdfast.server.process.StopSignal;
-import io.holdfast.server.process.Version;
-import io.holdfast.server.worker.Worker;
+import io.holdfast.runtime.process.StandardStreams;
+import io.holdfast.runtime.process.StopSignal;
+import io.holdfast.runtime.process.Version;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.PrintWriter;
 import java.net.URI;

@@ -2,7 +2,7 @@ package io.holdfast.cli.check;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.holdfast.server.participant.AllowList;
+import io.holdfast.admission.address.AllowList;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

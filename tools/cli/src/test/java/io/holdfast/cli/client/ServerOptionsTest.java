@@ -3,8 +3,8 @@ package io.holdfast.cli.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.holdfast.config.AccessToken;
-import io.holdfast.server.testing.TestServer;
+import io.holdfast.auth.AccessToken;
+import io.holdfast.node.testing.TestServer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

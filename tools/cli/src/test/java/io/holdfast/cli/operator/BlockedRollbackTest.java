@@ -1,9 +1,10 @@
 package io.holdfast.cli.operator;
 
-import static io.holdfast.server.testing.SeataCommands.DATABASE;
-import static io.holdfast.server.testing.SeataCommands.FOREIGN_WRITE;
-import static io.holdfast.server.testing.SeataCommands.at;
-import static io.holdfast.server.testing.SeataCommands.begin;
+import static io.holdfast.node.testing.SeataCommands.DATABASE;
+import static io.holdfast.node.testing.SeataCommands.FOREIGN_WRITE;
+import static io.holdfast.node.testing.SeataCommands.at;
+import static io.holdfast.node.testing.SeataCommands.begin;
+import static io.holdfast.testkit.Conditions.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.api.Decision;
@@ -11,13 +12,13 @@ import io.holdfast.core.Command;
 import io.holdfast.engine.Participants.Call;
 import io.holdfast.engine.Participants.Result;
 import io.holdfast.engine.Participants.Trouble;
+import io.holdfast.node.config.ConfigLoader;
+import io.holdfast.node.config.Setting;
+import io.holdfast.node.engine.Nodes;
+import io.holdfast.node.engine.RunningEngine;
+import io.holdfast.node.testing.SeataCommands;
+import io.holdfast.node.testing.TestServer;
 import io.holdfast.seata.translation.Incident;
-import io.holdfast.server.RunningEngine;
-import io.holdfast.server.config.ConfigLoader;
-import io.holdfast.server.config.Setting;
-import io.holdfast.server.node.Nodes;
-import io.holdfast.server.testing.SeataCommands;
-import io.holdfast.server.testing.TestServer;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
@@ -123,7 +124,7 @@ class BlockedRollbackTest {
                 at("plain", "1", "stock:2"), begin("empty"));
         assertThat(run(0, "pause --type xa --dry-run")).containsPattern("mixed .* at\\+xa").doesNotContain("plain");
         submit(new Command.Conclude("mixed", Decision.CONFIRM));
-        TestServer.eventually(() -> !run(0, "list").contains("mixed"));
+        eventually(() -> !run(0, "list").contains("mixed"));
 
         assertThat(run(0, "list --all")).containsPattern("mixed +at\\+xa ").containsPattern("plain +at ")
                 .containsPattern("empty +- ").doesNotContain("tcc");
@@ -183,7 +184,7 @@ class BlockedRollbackTest {
     }
 
     private void awaitBlocked(String gid) {
-        TestServer.eventually(() -> Objects.requireNonNull(engine.coordinator().peek(gid).join()).isBlocked());
+        eventually(() -> Objects.requireNonNull(engine.coordinator().peek(gid).join()).isBlocked());
     }
 
     private void submit(Command... commands) {

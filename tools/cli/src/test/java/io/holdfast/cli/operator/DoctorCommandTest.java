@@ -2,12 +2,12 @@ package io.holdfast.cli.operator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.admin.health.CheckResult;
+import io.holdfast.admin.health.Finding;
+import io.holdfast.admin.health.HealthReport;
+import io.holdfast.admin.health.HealthReporter;
+import io.holdfast.admin.health.Risk;
 import io.holdfast.components.FreePort;
-import io.holdfast.server.health.CheckResult;
-import io.holdfast.server.health.Finding;
-import io.holdfast.server.health.HealthReport;
-import io.holdfast.server.health.HealthReporter;
-import io.holdfast.server.health.Risk;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

@@ -1,15 +1,16 @@
 package io.holdfast.cli.operator;
 
+import static io.holdfast.testkit.Conditions.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.admin.diagnosis.Notice;
 import io.holdfast.engine.Participants.Result;
-import io.holdfast.server.RunningEngine;
-import io.holdfast.server.api.Notice;
-import io.holdfast.server.config.ConfigLoader;
-import io.holdfast.server.config.Setting;
-import io.holdfast.server.node.Nodes;
-import io.holdfast.server.testing.TestServer;
+import io.holdfast.node.config.ConfigLoader;
+import io.holdfast.node.config.Setting;
+import io.holdfast.node.engine.Nodes;
+import io.holdfast.node.engine.RunningEngine;
+import io.holdfast.node.testing.TestServer;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -259,8 +260,7 @@ class TxConsequencesTest {
     }
 
     private void await(String gid, String pointer, String value) {
-        TestServer
-                .eventually(() -> server.get("/api/v1/transactions/" + gid).json().at(pointer).asText().equals(value));
+        eventually(() -> server.get("/api/v1/transactions/" + gid).json().at(pointer).asText().equals(value));
     }
 
     /** @param steps each with its id, the behavior of its action, and that of its compensation or "-" for none */

@@ -1,12 +1,13 @@
 package io.holdfast.cli.operator;
 
+import static io.holdfast.testkit.Conditions.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.holdfast.server.RunningEngine;
-import io.holdfast.server.config.ConfigLoader;
-import io.holdfast.server.config.Setting;
-import io.holdfast.server.node.Nodes;
-import io.holdfast.server.testing.TestServer;
+import io.holdfast.node.config.ConfigLoader;
+import io.holdfast.node.config.Setting;
+import io.holdfast.node.engine.Nodes;
+import io.holdfast.node.engine.RunningEngine;
+import io.holdfast.node.testing.TestServer;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
@@ -91,7 +92,7 @@ class TxSearchTest {
         CompletableFuture<Integer> exit = CompletableFuture
                 .supplyAsync(() -> new CommandLine(new TxEventsCommand()).setOut(out)
                         .execute("--server", server.server.url()), Thread::startVirtualThread);
-        TestServer.eventually(() -> {
+        eventually(() -> {
             begin("new-" + System.nanoTime());
             if (printed.toString().contains("new-")) {
                 out.close();

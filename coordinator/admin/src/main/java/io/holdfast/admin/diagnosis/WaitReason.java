@@ -1,0 +1,23 @@
+package io.holdfast.admin.diagnosis;
+
+import java.util.Locale;
+
+/** Why a transaction is waiting. Clients use it to explain a {@link Diagnosis} in another language. */
+public enum WaitReason {
+    HELD,
+    PAUSED,
+    UNDECIDED,
+    PREPARED,
+    CONFLICTING_RUNS,
+    FAILED_XA_COMMITTED,
+    RECORDING,
+    DELAYED,
+    CALL,
+    BLOCKED,
+    REJECTED_MESSAGE,
+    FINISHED;
+
+    public String wireName() {
+        return name().toLowerCase(Locale.ROOT);
+    }
+}

@@ -1,0 +1,5 @@
+/** The settings, their sources and their validation. */
+@NullMarked
+package io.holdfast.node.config;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,4 @@
+@NullMarked
+package io.holdfast.node.backup;
+
+import org.jspecify.annotations.NullMarked;

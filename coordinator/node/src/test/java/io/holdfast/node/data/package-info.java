@@ -1,0 +1,4 @@
+@NullMarked
+package io.holdfast.node.data;
+
+import org.jspecify.annotations.NullMarked;

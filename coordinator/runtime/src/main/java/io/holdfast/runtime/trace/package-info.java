@@ -1,0 +1,5 @@
+/** OpenTelemetry spans for begins, decisions and participant calls. */
+@NullMarked
+package io.holdfast.runtime.trace;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The HTTP wire of dtm: converts its requests to commands, and replies to its answers. */
-@NullMarked
-package io.holdfast.server.dtm;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Flow rules, which limit the rate and the number of new transactions. */
-@NullMarked
-package io.holdfast.server.flow;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Shared parts of all HTTP endpoints: access control, format of errors, phase of the server. */
-@NullMarked
-package io.holdfast.server.http;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Reports on attempts, participants, recent load and nodes, for the console and the command line. */
-@NullMarked
-package io.holdfast.server.monitoring;
-
-import org.jspecify.annotations.NullMarked;

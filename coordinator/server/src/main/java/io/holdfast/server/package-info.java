@@ -1,5 +1,0 @@
-/** The interfaces of the server, and the wiring between them and the engine. */
-@NullMarked
-package io.holdfast.server;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Calls to participants over HTTP and gRPC, the check of their addresses, and the trace context that they receive. */
-@NullMarked
-package io.holdfast.server.participant;
-
-import org.jspecify.annotations.NullMarked;

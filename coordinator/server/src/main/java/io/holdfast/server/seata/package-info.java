@@ -1,5 +1,0 @@
-/** Connects the module for Seata's clients with the engine, the cluster and the service registry. */
-@NullMarked
-package io.holdfast.server.seata;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.holdfast.server.backup;
-
-import org.jspecify.annotations.NullMarked;

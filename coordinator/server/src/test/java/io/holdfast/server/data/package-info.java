@@ -1,4 +1,0 @@
-@NullMarked
-package io.holdfast.server.data;
-
-import org.jspecify.annotations.NullMarked;

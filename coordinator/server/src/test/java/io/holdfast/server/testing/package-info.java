@@ -1,4 +1,0 @@
-@NullMarked
-package io.holdfast.server.testing;
-
-import org.jspecify.annotations.NullMarked;
