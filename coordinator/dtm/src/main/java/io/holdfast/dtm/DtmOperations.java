@@ -1,6 +1,6 @@
 package io.holdfast.dtm;
 
-import io.holdfast.admin.diagnosis.OrderLog;
+import io.holdfast.admin.command.CommandLog;
 import io.holdfast.api.ErrorCode;
 import io.holdfast.core.Command;
 import io.holdfast.core.Command.OperatorAction;
@@ -38,7 +38,7 @@ final class DtmOperations {
         Command.Operate order = new Command.Operate(gid, action, ACTOR, reason);
         return request.coordinator().submit(order)
                 .thenApply(reply -> switch (reply.ofTransaction()) {
-                    case Reply.Done done -> OrderLog.done(order, done).changed() || action == OperatorAction.RETRY
+                    case Reply.Done done -> CommandLog.done(order, done).changed() || action == OperatorAction.RETRY
                             ? DtmAnswers.success()
                             : DtmAnswers.cannotForceStop(done.transaction().state());
                     case Reply.Refused refused -> refused(gid, action, refused);

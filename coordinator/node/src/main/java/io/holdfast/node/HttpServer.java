@@ -6,7 +6,7 @@ import com.linecorp.armeria.server.Server;
 import com.linecorp.armeria.server.ServerBuilder;
 import com.linecorp.armeria.server.ServiceConfig;
 import io.grpc.BindableService;
-import io.holdfast.admin.diagnosis.Consequences;
+import io.holdfast.admin.command.Consequences;
 import io.holdfast.admin.health.HealthReporter;
 import io.holdfast.admin.monitoring.Monitoring;
 import io.holdfast.admin.monitoring.NodeFeatures;

@@ -140,6 +140,13 @@ public final class Diagnosis {
         return count + " " + (count == 1 ? one : many);
     }
 
+    static String whenCalledBack(@Nullable PendingCall callback) {
+        if (callback == null) {
+            return "when the timeout expires";
+        }
+        return callback.nextAttemptInMillis() == 0 ? "now" : "in " + Durations.describe(callback.nextAttemptInMillis());
+    }
+
     private int started() {
         return (int) transaction.branches().stream().filter(branch -> branch.forward() != Progress.IDLE).count();
     }

@@ -138,11 +138,7 @@ final class KindDiagnosis {
             return "No calls are made until an operator resumes the transaction, but its " + owner()
                     + " can still decide it; there is no deadline.";
         }
-        String when = callback == null
-                ? "when the timeout expires"
-                : callback.nextAttemptInMillis() == 0
-                        ? "now"
-                        : "in " + Durations.describe(callback.nextAttemptInMillis());
+        String when = Diagnosis.whenCalledBack(callback);
         if (!hasAddress) {
             return "Unless the sender aborts it first, the coordinator submits the message " + when + ".";
         }

@@ -11,20 +11,20 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** The call that the state of a transaction requires. */
-final class OwedCall {
+public final class OwedCall {
 
     private OwedCall() {
     }
 
     /** The URLs of all pending calls. */
-    static Stream<String> urls(Transaction transaction) {
+    public static Stream<String> urls(Transaction transaction) {
         return transaction.isPrepared()
                 ? callback(transaction).stream()
                 : transaction.branches().stream().flatMap(branch -> of(transaction, branch).stream());
     }
 
     /** Whether the last error of a branch or pending call contains the text. */
-    static boolean hasError(Transaction transaction, List<PendingCall> calls, String text) {
+    public static boolean hasError(Transaction transaction, List<PendingCall> calls, String text) {
         return transaction.branches().stream().anyMatch(branch -> branch.lastError().contains(text))
                 || calls.stream().anyMatch(call -> call.lastError().contains(text));
     }

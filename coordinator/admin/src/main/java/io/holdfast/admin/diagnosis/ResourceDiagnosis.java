@@ -2,7 +2,6 @@ package io.holdfast.admin.diagnosis;
 
 import io.holdfast.api.Operation;
 import io.holdfast.api.State;
-import io.holdfast.api.internal.Durations;
 import io.holdfast.core.Branch;
 import io.holdfast.core.Branch.Progress;
 import io.holdfast.core.KindTerms;
@@ -129,17 +128,12 @@ final class ResourceDiagnosis {
         if (transaction.isPaused()) {
             return "The state machine is not recovered until an operator resumes the transaction, but it can still run and end.";
         }
-        String when = callback == null
-                ? "when the timeout expires"
-                : callback.nextAttemptInMillis() == 0
-                        ? "now"
-                        : "in " + Durations.describe(callback.nextAttemptInMillis());
         String recovery = switch (Objects.requireNonNull(machine).direction()) {
             case AFTER_TIMEOUT -> "recover";
             case FORWARD -> "continue";
             case BACKWARD -> "compensate";
         };
-        return "The coordinator asks the application " + when + " to " + recovery
+        return "The coordinator asks the application " + Diagnosis.whenCalledBack(callback) + " to " + recovery
                 + " the state machine, and retries until it has ended.";
     }
 
@@ -147,7 +141,7 @@ final class ResourceDiagnosis {
     boolean holdsNothing(Branch branch) {
         return switch (resourceOf(branch).type()) {
             case AT -> branch.locks().rows().isEmpty();
-            case XA -> isReadOnly(branch);
+            case XA -> Reversibility.isReadOnly(branch);
             case TCC, SAGA -> isIncident;
         };
     }
@@ -157,7 +151,7 @@ final class ResourceDiagnosis {
         if (isIncident) {
             return Optional.of("records the incident; no client is called");
         }
-        if (isReadOnly(branch)) {
+        if (Reversibility.isReadOnly(branch)) {
             return Optional.of(branch.isRefused()
                     ? "refused by an earlier release, which prevents the commit"
                     : "read-only; nothing to complete");
@@ -207,12 +201,7 @@ final class ResourceDiagnosis {
         return resource.type() == ResourceType.XA ? text + "; may hold database locks" : text;
     }
 
-    /** An XA branch that has written nothing loses both its addresses. */
-    static boolean isReadOnly(Branch branch) {
-        return branch.forwardUrl().isEmpty() && branch.backwardUrl().isEmpty();
-    }
-
-    static Resource resourceOf(Branch branch) {
+    private static Resource resourceOf(Branch branch) {
         return Objects.requireNonNull(branch.resource());
     }
 }

@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /** Recognizes work that cancelling a transaction does not reverse. */
-final class Reversibility {
+public final class Reversibility {
 
     /** The gids that the Java SDK derives within a branch. Its earlier releases name no parent. */
     private static final Pattern DERIVED_GID = Pattern.compile("(.*:)?b-[0-9a-f]{32}-.+");
@@ -21,7 +21,7 @@ final class Reversibility {
     }
 
     /** Whether a branch or an after-commit listener started the transaction. */
-    static boolean followsOtherWork(Transaction transaction) {
+    public static boolean followsOtherWork(Transaction transaction) {
         String parent = ParentGid.of(transaction.terms().attributes());
         return (!parent.isEmpty() && !parent.equals(transaction.gid()))
                 || Boolean.parseBoolean(transaction.terms().attributes().label(MessageLabels.AFTER_COMMIT))
@@ -29,25 +29,30 @@ final class Reversibility {
     }
 
     /** The first branch of a Java message, or of a Saga that follows a commit. It only checks whether the sender has committed. */
-    static Optional<Branch> commitCheck(Transaction transaction) {
+    public static Optional<Branch> commitCheck(Transaction transaction) {
         return transaction.branches().stream().findFirst().filter(Reversibility::isCommitCheck);
     }
 
     /** The commit check, unless it belongs to a Saga. The kind does not tell, because earlier releases stored messages as Sagas. */
-    static Optional<Branch> commitCheckOfMessage(Transaction transaction) {
+    public static Optional<Branch> commitCheckOfMessage(Transaction transaction) {
         return transaction.terms().attributes().marksSaga() ? Optional.empty() : commitCheck(transaction);
     }
 
-    static boolean isCommitCheck(Branch branch) {
+    public static boolean isCommitCheck(Branch branch) {
         return branch.address(BranchAddress.COMMIT_CHECK) != null;
     }
 
-    static boolean lacksReversal(Branch branch) {
+    /** An XA branch that has written nothing loses both its addresses. */
+    public static boolean isReadOnly(Branch branch) {
+        return branch.forwardUrl().isEmpty() && branch.backwardUrl().isEmpty();
+    }
+
+    public static boolean lacksReversal(Branch branch) {
         return !branch.forwardUrl().isEmpty() && branch.backwardUrl().isEmpty();
     }
 
     /** Whether the branch may have taken effect, and has no call that reverses it. */
-    static boolean staysInEffect(Transaction transaction, Branch branch) {
+    public static boolean staysInEffect(Transaction transaction, Branch branch) {
         return lacksReversal(branch) && (transaction.mode() == Mode.TCC
                 ? transaction.kind() != TransactionKind.MESSAGE
                 : branch.forward() != Progress.IDLE && branch.forward() != Progress.FAILED);

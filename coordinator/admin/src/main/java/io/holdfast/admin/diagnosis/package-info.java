@@ -1,4 +1,4 @@
-/** Shared parts of the REST and the gRPC interface: operations, limits, and the description of transactions. */
+/** Explains one transaction: its state, what it waits for, and what happens without intervention. */
 @NullMarked
 package io.holdfast.admin.diagnosis;
 

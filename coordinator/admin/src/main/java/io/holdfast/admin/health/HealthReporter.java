@@ -1,9 +1,9 @@
 package io.holdfast.admin.health;
 
-import io.holdfast.admin.diagnosis.LockListing;
-import io.holdfast.admin.diagnosis.Overviews;
+import io.holdfast.admin.lock.LockListing;
 import io.holdfast.admin.monitoring.Monitoring;
 import io.holdfast.admin.monitoring.NodeFeatures;
+import io.holdfast.admin.overview.Overviews;
 import io.holdfast.admission.settings.LiveSettings;
 import io.holdfast.auth.Principal;
 import io.holdfast.delivery.worker.WorkerPool;

@@ -2,7 +2,7 @@ package io.holdfast.admin.health;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.holdfast.admin.diagnosis.Overview;
+import io.holdfast.admin.overview.Overview;
 import io.holdfast.admission.settings.Settings;
 import io.holdfast.core.LockSummary;
 import io.holdfast.runtime.process.Version;

@@ -1,7 +1,7 @@
 package io.holdfast.admin.health;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.holdfast.admin.diagnosis.Overview;
+import io.holdfast.admin.overview.Overview;
 import io.holdfast.admission.settings.FlowRule;
 import io.holdfast.admission.settings.Settings;
 import io.holdfast.api.internal.Durations;

@@ -1,4 +1,4 @@
-/** Reports on attempts, participants, recent load and nodes, for the console and the command line. */
+/** Reports call attempts, participants, load and the status of nodes, and logs when a problem begins and ends. */
 @NullMarked
 package io.holdfast.admin.monitoring;
 

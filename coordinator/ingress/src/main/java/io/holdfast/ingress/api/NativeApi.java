@@ -1,9 +1,9 @@
 package io.holdfast.ingress.api;
 
-import io.holdfast.admin.diagnosis.BatchOrder;
-import io.holdfast.admin.diagnosis.BatchRun;
-import io.holdfast.admin.diagnosis.Consequences;
-import io.holdfast.admin.diagnosis.OrderLog;
+import io.holdfast.admin.command.BatchCommand;
+import io.holdfast.admin.command.BatchRun;
+import io.holdfast.admin.command.CommandLog;
+import io.holdfast.admin.command.Consequences;
 import io.holdfast.admission.access.Session;
 import io.holdfast.admission.address.AddressGuard;
 import io.holdfast.admission.address.AddressRejected;
@@ -132,10 +132,10 @@ public final class NativeApi {
     private CompletableFuture<Reply.Done> execute(Coordinator coordinator, String gid, OperatorCommand command,
             String confirmGid) {
         return operations.operate(coordinator, gid, command, confirmGid)
-                .thenApply(done -> OrderLog.done(command.forGid(gid), done));
+                .thenApply(done -> CommandLog.done(command.forGid(gid), done));
     }
 
-    public CompletableFuture<BatchOrder.Result> operateAll(Session session, Coordinator coordinator, BatchOrder batch) {
+    public CompletableFuture<BatchCommand.Result> operateAll(Session session, Coordinator coordinator, BatchCommand batch) {
         return new BatchRun(session, coordinator, batch, consequences).run();
     }
 }

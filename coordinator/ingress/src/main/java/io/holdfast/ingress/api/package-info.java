@@ -1,4 +1,4 @@
-/** The operations that the REST and gRPC interfaces share. */
+/** The operations of the native API that REST and gRPC share. */
 @NullMarked
 package io.holdfast.ingress.api;
 

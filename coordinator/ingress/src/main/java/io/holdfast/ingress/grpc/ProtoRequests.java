@@ -2,7 +2,7 @@ package io.holdfast.ingress.grpc;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
-import io.holdfast.admin.diagnosis.BatchOrder;
+import io.holdfast.admin.command.BatchCommand;
 import io.holdfast.api.ErrorCode;
 import io.holdfast.core.Attributes.Header;
 import io.holdfast.core.Attributes.Label;
@@ -134,7 +134,7 @@ final class ProtoRequests {
                 ProtoNames.anyKind(from.getKind())).withType(ProtoNames.anyType(from.getType()));
     }
 
-    static BatchOrder batch(OperateAllRequest from) {
+    static BatchCommand batch(OperateAllRequest from) {
         known(from);
         if (!from.hasDryRun()) {
             throw ApiProblem.field("dryRun", "missing", "true or false");
@@ -143,9 +143,9 @@ final class ProtoRequests {
         var action = ProtoNames.action(from.getAction());
         // A dry run of a settle needs no reason.
         boolean asksOnly = from.getDryRun() && OperatorCommand.isIrreversible(action) && from.getReason().isBlank();
-        return new BatchOrder(
+        return new BatchCommand(
                 new OperatorCommand(action, from.getActor(), asksOnly ? "dry run" : from.getReason()),
-                new BatchOrder.Filter(filter.getStatesList().stream().map(ProtoNames::state).toList(),
+                new BatchCommand.Filter(filter.getStatesList().stream().map(ProtoNames::state).toList(),
                         ProtoNames.anyMode(filter.getMode()), time("filter.fromUnixMillis", filter.getFromUnixMillis()),
                         time("filter.toUnixMillis", filter.getToUnixMillis()),
                         filter.hasNeedsAttention() ? filter.getNeedsAttention() : null,

@@ -1,6 +1,6 @@
 package io.holdfast.ingress.grpc;
 
-import io.holdfast.admin.diagnosis.BatchOrder;
+import io.holdfast.admin.command.BatchCommand;
 import io.holdfast.admin.diagnosis.Diagnosis;
 import io.holdfast.admission.access.Secrets;
 import io.holdfast.api.Mode;
@@ -172,7 +172,7 @@ final class ProtoViews {
         return call.inFlight() ? 0 : now + call.nextAttemptInMillis();
     }
 
-    static OperateAllReply batch(BatchOrder.Result from) {
+    static OperateAllReply batch(BatchCommand.Result from) {
         OperateAllReply.Builder to = OperateAllReply.newBuilder().setDryRun(from.dryRun())
                 .setMatched(from.gids().size()).setNextCursor(from.nextCursor()).addAllGids(from.gids())
                 .setApplied(from.applied());

@@ -1,4 +1,4 @@
-/** The native interface over gRPC: holdfast.v1. */
+/** The native API over gRPC ({@code holdfast.v1}), and the streams of workers. */
 @NullMarked
 package io.holdfast.ingress.grpc;
 

@@ -1,4 +1,4 @@
-/** Shared parts of all HTTP endpoints: access control, format of errors, phase of the server. */
+/** The HTTP port that all protocols share: request filters, limits on connections and memory, the fast path, and error responses. */
 @NullMarked
 package io.holdfast.ingress.http;
 

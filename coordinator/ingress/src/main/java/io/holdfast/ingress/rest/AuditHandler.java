@@ -3,7 +3,7 @@ package io.holdfast.ingress.rest;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.linecorp.armeria.common.AggregatedHttpResponse;
-import io.holdfast.admin.diagnosis.TimeBudget;
+import io.holdfast.admin.TimeBudget;
 import io.holdfast.core.Command.OperatorAction;
 import io.holdfast.engine.AuditPage;
 import io.holdfast.engine.AuditPosition;

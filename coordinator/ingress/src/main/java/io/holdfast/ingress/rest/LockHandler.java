@@ -1,8 +1,8 @@
 package io.holdfast.ingress.rest;
 
 import com.linecorp.armeria.common.AggregatedHttpResponse;
-import io.holdfast.admin.diagnosis.LockFilter;
-import io.holdfast.admin.diagnosis.LockListing;
+import io.holdfast.admin.lock.LockFilter;
+import io.holdfast.admin.lock.LockListing;
 import io.holdfast.api.ErrorCode;
 import io.holdfast.engine.operations.ApiProblem;
 import io.holdfast.engine.operations.Bounds;

@@ -2,7 +2,7 @@ package io.holdfast.ingress.rest;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.holdfast.admin.diagnosis.LockListing;
+import io.holdfast.admin.lock.LockListing;
 import io.holdfast.core.LockSummary;
 import io.holdfast.core.Resource;
 import io.holdfast.core.Transaction;

@@ -2,8 +2,8 @@ package io.holdfast.ingress.rest;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.holdfast.admin.diagnosis.Consequences;
-import io.holdfast.admin.diagnosis.Notice;
+import io.holdfast.admin.command.Consequences;
+import io.holdfast.admin.notice.Notice;
 import io.holdfast.core.Command.OperatorAction;
 import io.holdfast.core.Transaction;
 import io.holdfast.ingress.rest.JsonBody.Names;

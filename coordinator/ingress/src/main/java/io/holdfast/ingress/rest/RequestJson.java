@@ -2,7 +2,7 @@ package io.holdfast.ingress.rest;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.linecorp.armeria.common.RequestHeaders;
-import io.holdfast.admin.diagnosis.BatchOrder;
+import io.holdfast.admin.command.BatchCommand;
 import io.holdfast.api.Decision;
 import io.holdfast.api.Mode;
 import io.holdfast.api.State;
@@ -200,7 +200,7 @@ final class RequestJson {
     }
 
     /** @param hasEmptyStates whether the filter has {@code states: []}, which generated clients may send for an unset field */
-    record BatchRequest(BatchOrder order, boolean hasEmptyStates) {}
+    record BatchRequest(BatchCommand order, boolean hasEmptyStates) {}
 
     static BatchRequest batch(byte[] bytes, OperatorAction action) {
         JsonBody body = JsonBody.parse(bytes, BATCH);
@@ -219,9 +219,9 @@ final class RequestJson {
         // A dry run needs no reason.
         String reason = body.text("reason");
         boolean asksOnly = dryRun && OperatorCommand.isIrreversible(action) && reason.isBlank();
-        BatchOrder order = new BatchOrder(
+        BatchCommand order = new BatchCommand(
                 new OperatorCommand(action, body.text("actor"), asksOnly ? "dry run" : reason),
-                filter == null || !gids.isEmpty() ? new BatchOrder.Gids(gids) : filter(filter), dryRun, confirmCount,
+                filter == null || !gids.isEmpty() ? new BatchCommand.Gids(gids) : filter(filter), dryRun, confirmCount,
                 body.text("cursor"));
         return new BatchRequest(order, filter != null && filter.has("states") && filter.texts("states").isEmpty());
     }
@@ -231,7 +231,7 @@ final class RequestJson {
                 .anyMatch(name -> name.equals("states") ? !filter.texts(name).isEmpty() : filter.has(name));
     }
 
-    private static BatchOrder.Filter filter(JsonBody filter) {
+    private static BatchCommand.Filter filter(JsonBody filter) {
         for (String name : List.of("target", "cause", "errorContains", "from", "to")) {
             if (filter.has(name) && filter.text(name).isEmpty()) {
                 throw ApiProblem.field("filter." + name, "empty", "a value; omit the field to match all transactions");
@@ -241,7 +241,7 @@ final class RequestJson {
         for (String state : filter.texts("states")) {
             states.add(Names.parse("filter.states", state, State.class, false));
         }
-        return new BatchOrder.Filter(states, filter.oneOf("mode", Mode.class, true),
+        return new BatchCommand.Filter(states, filter.oneOf("mode", Mode.class, true),
                 Times.parse("filter.from", filter.text("from")), Times.parse("filter.to", filter.text("to")),
                 filter.flag("needsAttention"), filter.flag("paused"), filter.text("errorContains"),
                 filter.text("target"), filter.oneOf("kind", TransactionKind.class, true),

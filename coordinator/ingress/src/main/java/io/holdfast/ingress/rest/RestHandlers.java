@@ -3,7 +3,7 @@ package io.holdfast.ingress.rest;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.linecorp.armeria.common.AggregatedHttpResponse;
-import io.holdfast.admin.diagnosis.BatchOrder;
+import io.holdfast.admin.command.BatchCommand;
 import io.holdfast.api.Mode;
 import io.holdfast.core.Command;
 import io.holdfast.core.Reply;
@@ -123,7 +123,7 @@ final class RestHandlers {
                 .thenApplyAsync(result -> batch(result, batch.hasEmptyStates()), request.readers());
     }
 
-    private static AggregatedHttpResponse batch(BatchOrder.Result result, boolean hasEmptyStates) {
+    private static AggregatedHttpResponse batch(BatchCommand.Result result, boolean hasEmptyStates) {
         ObjectNode body = Answers.object().put("dryRun", result.dryRun()).put("matched", result.gids().size());
         if (hasEmptyStates) {
             body.put("warning", "filter.states is empty and was ignored; only the other conditions apply");

@@ -1,4 +1,4 @@
-/** The native interface as JSON over HTTP. */
+/** The native API as JSON over HTTP, as {@code openapi.json} describes it, and the endpoints for probes and metrics. */
 @NullMarked
 package io.holdfast.ingress.rest;
 

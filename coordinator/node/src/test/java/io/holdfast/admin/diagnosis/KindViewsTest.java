@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
+import io.holdfast.admin.command.BatchCommand;
 import io.holdfast.api.Mode;
 import io.holdfast.api.State;
 import io.holdfast.api.TransactionKind;
@@ -143,7 +144,7 @@ class KindViewsTest {
 
     @Test
     void targetFilterMatchesACallbackUntilTheDecision() {
-        BatchOrder.Filter filter = new BatchOrder.Filter(List.of(), null, 0, 0, null, null, "", "127.0.0.1:1", null,
+        BatchCommand.Filter filter = new BatchCommand.Filter(List.of(), null, 0, 0, null, null, "", "127.0.0.1:1", null,
                 null, "", null, null);
 
         assertThat(filter.matches(ofKind(MESSAGE, State.TRYING, idle("01")), List.of())).isTrue();

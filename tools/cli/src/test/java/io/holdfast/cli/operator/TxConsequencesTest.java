@@ -4,7 +4,7 @@ import static io.holdfast.testkit.Conditions.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.holdfast.admin.diagnosis.Notice;
+import io.holdfast.admin.notice.Notice;
 import io.holdfast.engine.Participants.Result;
 import io.holdfast.node.config.ConfigLoader;
 import io.holdfast.node.config.Setting;

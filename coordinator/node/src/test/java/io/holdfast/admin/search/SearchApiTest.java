@@ -1,8 +1,9 @@
-package io.holdfast.admin.diagnosis;
+package io.holdfast.admin.search;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.admin.TimeBudget;
 import io.holdfast.admission.settings.LiveSettings;
 import io.holdfast.api.Mode;
 import io.holdfast.core.Attributes;

@@ -1,6 +1,9 @@
-package io.holdfast.admin.diagnosis;
+package io.holdfast.admin.command;
 
-import io.holdfast.admin.diagnosis.Notice.Type;
+import io.holdfast.admin.diagnosis.Diagnosis;
+import io.holdfast.admin.diagnosis.Reversibility;
+import io.holdfast.admin.notice.Notice.Type;
+import io.holdfast.admin.notice.Notices;
 import io.holdfast.api.Decision;
 import io.holdfast.api.Mode;
 import io.holdfast.api.TransactionKind;

@@ -1,5 +1,7 @@
-package io.holdfast.admin.diagnosis;
+package io.holdfast.admin.overview;
 
+import io.holdfast.admin.TimeBudget;
+import io.holdfast.admin.diagnosis.Diagnosis;
 import io.holdfast.core.Transaction;
 import io.holdfast.engine.Coordinator;
 import io.holdfast.engine.Coordinator.ListQuery;

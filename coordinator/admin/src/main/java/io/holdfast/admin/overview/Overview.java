@@ -1,4 +1,4 @@
-package io.holdfast.admin.diagnosis;
+package io.holdfast.admin.overview;
 
 import java.util.List;
 

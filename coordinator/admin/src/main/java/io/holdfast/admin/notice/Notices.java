@@ -1,4 +1,4 @@
-package io.holdfast.admin.diagnosis;
+package io.holdfast.admin.notice;
 
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -9,7 +9,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /** Collects notices in order, merging the subjects of each type. */
-final class Notices {
+public final class Notices {
 
     /** The limit of one batch, and the default limit of branches. */
     private static final int MAX_SUBJECTS = 1_000;
@@ -17,27 +17,27 @@ final class Notices {
 
     private final Map<Notice.Type, Set<String>> subjects = new LinkedHashMap<>();
 
-    void add(Notice.Type type) {
+    public void add(Notice.Type type) {
         subjects.putIfAbsent(type, new LinkedHashSet<>());
     }
 
-    void add(Notice.Type type, String subject) {
+    public void add(Notice.Type type, String subject) {
         subjects.computeIfAbsent(type, absent -> new LinkedHashSet<>()).add(subject);
     }
 
-    void addIf(boolean applies, Notice.Type type) {
+    public void addIf(boolean applies, Notice.Type type) {
         if (applies) {
             add(type);
         }
     }
 
-    List<Notice> toList() {
+    public List<Notice> toList() {
         return subjects.entrySet().stream()
                 .map(entry -> new Notice(entry.getKey(), clip(entry.getValue(), MAX_SUBJECTS))).toList();
     }
 
     /** The first subjects and the number of the others. */
-    static String excerpt(List<String> all) {
+    public static String excerpt(List<String> all) {
         return String.join(", ", clip(all, MAX_IN_EXCERPT));
     }
 

@@ -1,4 +1,4 @@
-package io.holdfast.admin.diagnosis;
+package io.holdfast.admin.lock;
 
 import io.holdfast.core.Branch;
 import io.holdfast.core.LockRequest;

@@ -1,4 +1,4 @@
-package io.holdfast.admin.diagnosis;
+package io.holdfast.admin.search;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

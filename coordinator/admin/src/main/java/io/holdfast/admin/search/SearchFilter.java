@@ -1,5 +1,9 @@
-package io.holdfast.admin.diagnosis;
+package io.holdfast.admin.search;
 
+import io.holdfast.admin.diagnosis.OwedCall;
+import io.holdfast.admin.notice.Notice;
+import io.holdfast.admin.notice.Notices;
+import io.holdfast.admin.overview.CauseKey;
 import io.holdfast.api.State;
 import io.holdfast.api.TransactionKind;
 import io.holdfast.core.Attributes;

@@ -1,4 +1,4 @@
-package io.holdfast.admin.diagnosis;
+package io.holdfast.admin.lock;
 
 import io.holdfast.core.Transaction;
 import io.holdfast.core.lock.Row;

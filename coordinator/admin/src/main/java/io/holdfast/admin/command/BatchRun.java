@@ -1,5 +1,9 @@
-package io.holdfast.admin.diagnosis;
+package io.holdfast.admin.command;
 
+import io.holdfast.admin.notice.Notice;
+import io.holdfast.admin.notice.Notices;
+import io.holdfast.admin.search.FilterLimits;
+import io.holdfast.admin.search.TargetFilter;
 import io.holdfast.admission.access.Session;
 import io.holdfast.api.ErrorCode;
 import io.holdfast.api.State;
@@ -26,7 +30,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** One run of a {@link BatchOrder}: collects the matching transactions page by page, then gives the order. */
+/** One run of a {@link BatchCommand}: collects the matching transactions page by page, then submits the command. */
 public final class BatchRun {
 
     /** Limits the pages of one run: each page looks at a limited number of transactions, and a run must end. */
@@ -34,10 +38,10 @@ public final class BatchRun {
 
     private final Session session;
     private final Coordinator coordinator;
-    private final BatchOrder batch;
+    private final BatchCommand batch;
     private final List<String> gids = new ArrayList<>();
     private final Set<String> suggestedTargets = new TreeSet<>();
-    private final List<BatchOrder.Refusal> excluded = new ArrayList<>();
+    private final List<BatchCommand.Refusal> excluded = new ArrayList<>();
     private final Consequences consequences;
     private final Notices notices = new Notices();
     private final Set<String> alreadyPaused = new HashSet<>();
@@ -45,17 +49,17 @@ public final class BatchRun {
     private boolean skippedPaused;
     private boolean skippedPausedWithoutError;
 
-    public BatchRun(Session session, Coordinator coordinator, BatchOrder batch, Consequences consequences) {
+    public BatchRun(Session session, Coordinator coordinator, BatchCommand batch, Consequences consequences) {
         this.consequences = consequences;
         this.session = session;
         this.coordinator = coordinator;
         this.batch = batch;
     }
 
-    public CompletableFuture<BatchOrder.Result> run() {
+    public CompletableFuture<BatchCommand.Result> run() {
         CompletableFuture<String> selected = switch (batch.selection()) {
-            case BatchOrder.Gids named -> lookUp(named.gids()).thenApply(done -> "");
-            case BatchOrder.Filter filter -> collect(filter, batch.cursor()).thenApply(nextCursor -> {
+            case BatchCommand.Gids named -> lookUp(named.gids()).thenApply(done -> "");
+            case BatchCommand.Filter filter -> collect(filter, batch.cursor()).thenApply(nextCursor -> {
                 rejectIncompleteTarget(nextCursor);
                 rejectUnknownErrors(filter);
                 FilterLimits.describe(filter.target(), filter.errorContains(), filter.cause(),
@@ -67,7 +71,7 @@ public final class BatchRun {
         };
         return selected.thenCompose(nextCursor -> batch.dryRun()
                 ? CompletableFuture.completedFuture(result(nextCursor, 0, List.of()))
-                : order(nextCursor));
+                : submit(nextCursor));
     }
 
     private CompletableFuture<Void> lookUp(List<String> named) {
@@ -109,7 +113,7 @@ public final class BatchRun {
     }
 
     private Optional<String> refusal(Transaction transaction) {
-        OperatorAction action = batch.order().action();
+        OperatorAction action = batch.command().action();
         if (action == OperatorAction.SETTLE && Incident.of(transaction).equals(Optional.of(Incident.RESTORED_BACKUP))) {
             return Optional.of("settling this incident resumes Seata's protocol after a restore; settle it on its own");
         }
@@ -117,9 +121,9 @@ public final class BatchRun {
     }
 
     private void include(Transaction transaction) {
-        OperatorAction action = batch.order().action();
+        OperatorAction action = batch.command().action();
         gids.add(transaction.gid());
-        boolean selectsPaused = batch.selection() instanceof BatchOrder.Filter filter
+        boolean selectsPaused = batch.selection() instanceof BatchCommand.Filter filter
                 && Boolean.TRUE.equals(filter.paused());
         if (action == OperatorAction.PAUSE && !transaction.paused().isEmpty() && !selectsPaused) {
             alreadyPaused.add(transaction.gid());
@@ -138,7 +142,7 @@ public final class BatchRun {
             case CALLS_NOW, CALLS_CONTINUE, CALLS_IN_PROGRESS, CALLS_STOP, CHILDREN_CONTINUE, IRREVERSIBLE,
                     RELEASES_HOLD ->
                 true;
-            case STAYS_PAUSED -> batch.order().action() == OperatorAction.PAUSE;
+            case STAYS_PAUSED -> batch.command().action() == OperatorAction.PAUSE;
             default -> false;
         };
         if (describesCommand) {
@@ -151,11 +155,11 @@ public final class BatchRun {
     }
 
     private boolean isEligible(Transaction transaction) {
-        return batch.order().action() != OperatorAction.CANCEL || transaction.isCancellable();
+        return batch.command().action() != OperatorAction.CANCEL || transaction.isCancellable();
     }
 
     private void exclude(String gid, ErrorCode code, String message) {
-        excluded.add(new BatchOrder.Refusal(gid, code.wireName(), message));
+        excluded.add(new BatchCommand.Refusal(gid, code.wireName(), message));
     }
 
     /**
@@ -170,8 +174,8 @@ public final class BatchRun {
     }
 
     /** A paused transaction keeps at most the type of its last error, so the filter that paused it may no longer match. */
-    private void rejectUnknownErrors(BatchOrder.Filter filter) {
-        boolean selectsPaused = batch.order().action() == OperatorAction.RESUME
+    private void rejectUnknownErrors(BatchCommand.Filter filter) {
+        boolean selectsPaused = batch.command().action() == OperatorAction.RESUME
                 || Boolean.TRUE.equals(filter.paused());
         if (selectsPaused && (skippedPausedWithoutError || skippedPaused && gids.isEmpty())) {
             throw ApiProblem.field("filter.errorContains",
@@ -181,7 +185,7 @@ public final class BatchRun {
     }
 
     /** Completes with the cursor for further matches. */
-    private CompletableFuture<String> collect(BatchOrder.Filter filter, String cursor) {
+    private CompletableFuture<String> collect(BatchCommand.Filter filter, String cursor) {
         return coordinator.list(filter.query(cursor, Bounds.MAX_AT_ONCE - gids.size()))
                 .thenCompose(page -> take(filter, page)
                         ? collect(filter, page.nextCursor())
@@ -189,7 +193,7 @@ public final class BatchRun {
     }
 
     /** Returns whether to continue. */
-    private boolean take(BatchOrder.Filter filter, Page page) {
+    private boolean take(BatchCommand.Filter filter, Page page) {
         for (int i = 0; i < page.transactions().size(); i++) {
             Transaction transaction = page.transactions().get(i);
             if (!isEligible(transaction)) {
@@ -216,7 +220,7 @@ public final class BatchRun {
         return !page.nextCursor().isEmpty() && gids.size() < Bounds.MAX_AT_ONCE && ++pages < MAX_PAGES;
     }
 
-    private CompletableFuture<BatchOrder.Result> order(String nextCursor) {
+    private CompletableFuture<BatchCommand.Result> submit(String nextCursor) {
         Integer expected = batch.confirmCount();
         if (expected != null && expected != gids.size()) {
             throw new ApiProblem(ErrorCode.WRONG_STATE, "confirmCount is " + expected + ", but " + gids.size()
@@ -224,21 +228,21 @@ public final class BatchRun {
         }
         List<String> submitted = gids.stream().filter(gid -> !alreadyPaused.contains(gid)).toList();
         List<CompletableFuture<Reply>> replies = session
-                .submitAll(submitted.stream().map(batch.order()::forGid).toList());
+                .submitAll(submitted.stream().map(batch.command()::forGid).toList());
         return CompletableFuture.allOf(replies.toArray(CompletableFuture[]::new)).thenApply(all -> {
-            List<BatchOrder.Refusal> refused = new ArrayList<>();
+            List<BatchCommand.Refusal> refused = new ArrayList<>();
             for (int i = 0; i < submitted.size(); i++) {
                 if (replies.get(i).join() instanceof Reply.Refused no) {
-                    refused.add(new BatchOrder.Refusal(submitted.get(i), no.code().wireName(), no.message()));
+                    refused.add(new BatchCommand.Refusal(submitted.get(i), no.code().wireName(), no.message()));
                 }
             }
-            OrderLog.done(batch.order(), gids.size() - refused.size(), refused.size());
+            CommandLog.done(batch.command(), gids.size() - refused.size(), refused.size());
             return result(nextCursor, gids.size() - refused.size(), refused);
         });
     }
 
-    private BatchOrder.Result result(String nextCursor, int applied, List<BatchOrder.Refusal> refused) {
-        return new BatchOrder.Result(batch.dryRun(), List.copyOf(gids), nextCursor, applied,
+    private BatchCommand.Result result(String nextCursor, int applied, List<BatchCommand.Refusal> refused) {
+        return new BatchCommand.Result(batch.dryRun(), List.copyOf(gids), nextCursor, applied,
                 Stream.concat(excluded.stream(), refused.stream()).toList(), notices.toList());
     }
 }

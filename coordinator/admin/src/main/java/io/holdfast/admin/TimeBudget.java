@@ -1,4 +1,4 @@
-package io.holdfast.admin.diagnosis;
+package io.holdfast.admin;
 
 import java.time.Duration;
 
@@ -10,7 +10,7 @@ public final class TimeBudget {
 
     private final long endNanos;
 
-    TimeBudget(Duration duration) {
+    public TimeBudget(Duration duration) {
         endNanos = System.nanoTime() + duration.toNanos();
     }
 

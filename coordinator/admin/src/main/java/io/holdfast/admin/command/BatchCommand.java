@@ -1,5 +1,9 @@
-package io.holdfast.admin.diagnosis;
+package io.holdfast.admin.command;
 
+import io.holdfast.admin.diagnosis.OwedCall;
+import io.holdfast.admin.notice.Notice;
+import io.holdfast.admin.overview.CauseKey;
+import io.holdfast.admin.search.TargetFilter;
 import io.holdfast.api.Mode;
 import io.holdfast.api.State;
 import io.holdfast.api.TransactionKind;
@@ -16,28 +20,28 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One order for every unfinished transaction that is selected by a filter or by its gid.
+ * One command for every unfinished transaction that is selected by a filter or by its gid.
  *
  * @param dryRun       whether to return only the matching transactions
  * @param confirmCount for settle and cancel: the number of matches that a dry run returned; null if not given
  * @param cursor       where to continue; empty for the beginning
  */
-public record BatchOrder(OperatorCommand order, Selection selection, boolean dryRun, @Nullable Integer confirmCount,
+public record BatchCommand(OperatorCommand command, Selection selection, boolean dryRun, @Nullable Integer confirmCount,
         String cursor) {
 
-    public BatchOrder {
+    public BatchCommand {
         Bounds.cursor(cursor);
         if (selection instanceof Gids && !cursor.isEmpty()) {
             throw ApiProblem.field("cursor", "given", "only with a filter");
         }
-        if (confirmCount != null && !OperatorCommand.isIrreversible(order.action())) {
+        if (confirmCount != null && !OperatorCommand.isIrreversible(command.action())) {
             throw ApiProblem.field("confirmCount", "given", "only with the action settle or cancel");
         }
-        if (order.action() == OperatorAction.CANCEL && selection instanceof Filter && !dryRun && confirmCount == null) {
+        if (command.action() == OperatorAction.CANCEL && selection instanceof Filter && !dryRun && confirmCount == null) {
             throw ApiProblem.field("confirmCount", "missing",
                     "the number of matches from a dry run, or gids instead of a filter");
         }
-        if (order.action() == OperatorAction.SETTLE && !dryRun && confirmCount == null) {
+        if (command.action() == OperatorAction.SETTLE && !dryRun && confirmCount == null) {
             throw ApiProblem.field("confirmCount", "missing",
                     "the number of matches from a dry run; required because settle permanently stops all "
                             + "participant calls");
@@ -107,7 +111,7 @@ public record BatchOrder(OperatorCommand order, Selection selection, boolean dry
         }
 
         /** Checks the conditions that the list of the engine does not support. */
-        boolean matches(Transaction transaction, List<PendingCall> calls) {
+        public boolean matches(Transaction transaction, List<PendingCall> calls) {
             return (errorContains.isEmpty() || OwedCall.hasError(transaction, calls, errorContains))
                     && (heldAfterRestore == null || heldAfterRestore == transaction.isHeld())
                     && (incident == null || incident == transaction.terms().kindTerms().isIncident())
@@ -120,15 +124,15 @@ public record BatchOrder(OperatorCommand order, Selection selection, boolean dry
     }
 
     /**
-     * The result of an order.
+     * The result of a command.
      *
      * @param gids       the matching transactions
      * @param nextCursor where further matches may be; empty at the end
-     * @param applied    for how many the order was carried out; 0 in a dry run
+     * @param applied    for how many the command was carried out; 0 in a dry run
      */
     public record Result(boolean dryRun, List<String> gids, String nextCursor, int applied, List<Refusal> refused,
             List<Notice> notices) {}
 
-    /** A transaction for which the order was refused, for example because it has finished meanwhile. */
+    /** A transaction for which the command was refused, for example because it has finished meanwhile. */
     public record Refusal(String gid, String code, String message) {}
 }

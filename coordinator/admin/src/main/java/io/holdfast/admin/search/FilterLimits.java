@@ -1,14 +1,15 @@
-package io.holdfast.admin.diagnosis;
+package io.holdfast.admin.search;
 
-import io.holdfast.admin.diagnosis.Notice.Type;
+import io.holdfast.admin.notice.Notice.Type;
+import io.holdfast.admin.notice.Notices;
 
 /** Explains what the conditions that searches and batches share can miss. */
-final class FilterLimits {
+public final class FilterLimits {
 
     private FilterLimits() {
     }
 
-    static void describe(String address, String errorContains, String cause, boolean foundNothing, Notices notices) {
+    public static void describe(String address, String errorContains, String cause, boolean foundNothing, Notices notices) {
         if (cause.isEmpty()) {
             notices.addIf(!errorContains.isEmpty(), Type.ERRORS_NOT_RETAINED);
             notices.addIf(foundNothing && !errorContains.isEmpty(), Type.ERROR_SPELLING);

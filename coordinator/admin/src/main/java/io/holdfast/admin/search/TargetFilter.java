@@ -1,5 +1,6 @@
-package io.holdfast.admin.diagnosis;
+package io.holdfast.admin.search;
 
+import io.holdfast.admin.diagnosis.OwedCall;
 import io.holdfast.api.internal.BranchAddress;
 import io.holdfast.api.internal.ServiceAddress;
 import io.holdfast.core.Transaction;
@@ -12,10 +13,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** The syntax and matching rules of the {@code target} in a search or batch filter. */
-final class TargetFilter {
+public final class TargetFilter {
 
     /** Keeps a message short. */
-    static final int MAX_SUGGESTIONS = 5;
+    public static final int MAX_SUGGESTIONS = 5;
     /** The address of a resource of Seata's clients. */
     private static final Pattern RESOURCE = Pattern.compile("seata:[a-z]+\\.[a-z0-9_.-]+");
 
@@ -23,7 +24,7 @@ final class TargetFilter {
     }
 
     /** Returns the target in the lower-case form that the other methods expect, or throws {@link ApiProblem}. */
-    static String normalize(String field, String text) {
+    public static String normalize(String field, String text) {
         String target = text.toLowerCase(Locale.ROOT);
         if (ServiceAddress.isTarget(target) || RESOURCE.matcher(target).matches()) {
             return target;
@@ -37,7 +38,7 @@ final class TargetFilter {
     }
 
     /** The target may name a default port that the URL omits. */
-    static boolean matches(String target, String url) {
+    public static boolean matches(String target, String url) {
         String authority = Address.authority(url);
         return target.equals(authority) || (target.startsWith(authority + ":")
                 && tryParse(url).filter(parsed -> target.equals(authority + ":" + parsed.port())).isPresent());
@@ -53,7 +54,7 @@ final class TargetFilter {
     }
 
     /** The targets of pending calls that this target names only in part. */
-    static Stream<String> completions(String target, Transaction transaction) {
+    public static Stream<String> completions(String target, Transaction transaction) {
         return target.isEmpty()
                 ? Stream.empty()
                 : OwedCall.urls(transaction).filter(url -> isIncomplete(target, url)).map(Address::authority);

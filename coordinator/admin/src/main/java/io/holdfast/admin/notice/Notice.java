@@ -1,4 +1,4 @@
-package io.holdfast.admin.diagnosis;
+package io.holdfast.admin.notice;
 
 import java.util.List;
 

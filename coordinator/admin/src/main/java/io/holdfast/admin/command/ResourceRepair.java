@@ -1,6 +1,8 @@
-package io.holdfast.admin.diagnosis;
+package io.holdfast.admin.command;
 
-import io.holdfast.admin.diagnosis.Notice.Type;
+import io.holdfast.admin.diagnosis.Reversibility;
+import io.holdfast.admin.notice.Notice.Type;
+import io.holdfast.admin.notice.Notices;
 import io.holdfast.api.Decision;
 import io.holdfast.api.Operation;
 import io.holdfast.core.Branch;
@@ -10,6 +12,7 @@ import io.holdfast.core.ResourceType;
 import io.holdfast.core.Transaction;
 import io.holdfast.engine.operations.Decisions;
 import io.holdfast.seata.translation.Incident;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** The {@link ManualRepair} of a transaction whose branches are resources. */
@@ -50,14 +53,14 @@ final class ResourceRepair {
         }
         notices.addIf(decision == null, Type.ALL_OR_NOTHING);
         for (Branch branch : transaction.branches()) {
-            if (!ResourceDiagnosis.isReadOnly(branch)) {
+            if (!Reversibility.isReadOnly(branch)) {
                 describe(branch, decision, notices);
             }
         }
     }
 
     private static void describe(Branch branch, @Nullable Decision decision, Notices notices) {
-        ResourceType type = ResourceDiagnosis.resourceOf(branch).type();
+        ResourceType type = Objects.requireNonNull(branch.resource()).type();
         Progress progress = branch.progress(decision == Decision.CONFIRM ? Operation.CONFIRM : Operation.CANCEL);
         Type work;
         if (decision == null) {

@@ -1,6 +1,10 @@
-package io.holdfast.admin.diagnosis;
+package io.holdfast.admin.command;
 
-import io.holdfast.admin.diagnosis.Notice.Type;
+import io.holdfast.admin.diagnosis.OwedCall;
+import io.holdfast.admin.diagnosis.Reversibility;
+import io.holdfast.admin.notice.Notice;
+import io.holdfast.admin.notice.Notice.Type;
+import io.holdfast.admin.notice.Notices;
 import io.holdfast.api.Decision;
 import io.holdfast.api.Mode;
 import io.holdfast.api.Operation;

@@ -1,5 +1,6 @@
-package io.holdfast.admin.diagnosis;
+package io.holdfast.admin.overview;
 
+import io.holdfast.admin.TimeBudget;
 import io.holdfast.auth.Principal;
 import io.holdfast.engine.Coordinator;
 import java.time.Duration;

@@ -1,5 +1,6 @@
-package io.holdfast.admin.diagnosis;
+package io.holdfast.admin.overview;
 
+import io.holdfast.admin.diagnosis.Diagnosis;
 import io.holdfast.api.State;
 import io.holdfast.core.Transaction;
 import io.holdfast.engine.Coordinator.PendingCall;
@@ -13,7 +14,7 @@ import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 
 /** Identifies a row of the overview. Every unfinished transaction has exactly one, so a filter by its id selects no other row. */
-record CauseKey(Overview.Party waitsFor, String target, String errorPattern) {
+public record CauseKey(Overview.Party waitsFor, String target, String errorPattern) {
 
     private static final Pattern ID = Pattern.compile("[0-9a-f]{16}");
     /** Short enough for the filter {@code errorContains}. */
@@ -37,14 +38,14 @@ record CauseKey(Overview.Party waitsFor, String target, String errorPattern) {
         return HexFormat.of().toHexDigits(UUID.nameUUIDFromBytes(name).getLeastSignificantBits());
     }
 
-    static void checkId(String field, String id) {
+    public static void checkId(String field, String id) {
         if (!id.isEmpty() && !ID.matcher(id).matches()) {
             throw ApiProblem.field(field, ApiProblem.shown(id), "the id of a cause in the overview");
         }
     }
 
     /** An empty id matches every transaction. */
-    static boolean matches(String id, Transaction transaction, List<PendingCall> calls) {
+    public static boolean matches(String id, Transaction transaction, List<PendingCall> calls) {
         return id.isEmpty()
                 || of(transaction, Diagnosis.ofListed(transaction, calls), CauseKey::pattern).id().equals(id);
     }

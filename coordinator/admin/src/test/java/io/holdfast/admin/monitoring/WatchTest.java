@@ -1,4 +1,4 @@
-package io.holdfast.ingress.rest;
+package io.holdfast.admin.monitoring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -6,7 +6,6 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
-import io.holdfast.admin.monitoring.Watch;
 import io.holdfast.core.Healing;
 import io.holdfast.engine.EngineFigures;
 import java.util.List;
