@@ -6,7 +6,7 @@ import io.holdfast.admission.flow.OverloadControl;
 import io.holdfast.admission.flow.TenantShares;
 import io.holdfast.admission.tenant.Tenants;
 import io.holdfast.auth.Principal;
-import io.holdfast.delivery.worker.WorkerPool;
+import io.holdfast.delivery.ParticipantRouter;
 import io.holdfast.engine.Coordinator;
 import io.holdfast.runtime.trace.PhaseLog;
 
@@ -22,11 +22,11 @@ final class CoordinatorStack {
     private final TenantShares shares;
     private final FlowControl flow;
     private final OverloadControl overload;
-    private final WorkerPool workers;
+    private final ParticipantRouter workers;
 
     CoordinatorStack(boolean hasSettings, Tenants tenants, TenantShares shares, FlowControl flow,
             OverloadControl overload,
-            WorkerPool workers) {
+            ParticipantRouter workers) {
         this.hasSettings = hasSettings;
         this.tenants = tenants;
         this.shares = shares;

@@ -28,7 +28,8 @@ import io.holdfast.auth.Principal;
 import io.holdfast.config.ConfigException;
 import io.holdfast.config.tls.ServerCertificate;
 import io.holdfast.console.ConsoleFiles;
-import io.holdfast.delivery.worker.WorkerPool;
+import io.holdfast.delivery.ParticipantRouter;
+import io.holdfast.delivery.branch.WorkflowSteps;
 import io.holdfast.dtm.DtmCallOrder;
 import io.holdfast.dtm.DtmEndpoints;
 import io.holdfast.dtm.DtmGidCase;
@@ -130,7 +131,7 @@ public final class HttpServer implements AutoCloseable {
 
     private final ServerConfig config;
     private final ServerMetrics metrics;
-    private final WorkerPool workers;
+    private final ParticipantRouter workers;
     private final Lifecycle lifecycle = new Lifecycle();
     private final InFlightRequests traffic = new InFlightRequests(MAX_UNDER_WAY);
     private final Connections connections = new Connections(OpenFiles.ofThisProcess().connections());
@@ -156,18 +157,18 @@ public final class HttpServer implements AutoCloseable {
      * @param guard   is closed by the caller, as is {@code metrics}
      * @param workers accepts the workers that connect
      */
-    public HttpServer(ServerConfig config, ServerMetrics metrics, AddressGuard guard, WorkerPool workers) {
+    public HttpServer(ServerConfig config, ServerMetrics metrics, AddressGuard guard, ParticipantRouter workers) {
         this(config, metrics, guard, workers, Tracing.DISABLED);
     }
 
     /** @param tracing is closed by the caller */
-    public HttpServer(ServerConfig config, ServerMetrics metrics, AddressGuard guard, WorkerPool workers,
+    public HttpServer(ServerConfig config, ServerMetrics metrics, AddressGuard guard, ParticipantRouter workers,
             Tracing tracing) {
         this(config, metrics, guard, workers, tracing, LiveSettings.NONE, new AuditLog(InstantSource.system()));
     }
 
     /** @param settings the settings that can change while the server runs */
-    public HttpServer(ServerConfig config, ServerMetrics metrics, AddressGuard guard, WorkerPool workers,
+    public HttpServer(ServerConfig config, ServerMetrics metrics, AddressGuard guard, ParticipantRouter workers,
             Tracing tracing, LiveSettings settings, AuditLog audit) {
         jwt = new JwtVerifier(settings, InstantSource.system());
         metrics.gauge("holdfast.jwt.keys.age.seconds", jwt::keysAgeSeconds);
@@ -204,7 +205,7 @@ public final class HttpServer implements AutoCloseable {
         tenants = new Tenants(settings, metrics.registry());
         flow = new FlowControl(settings, tenants.unfinished(), metrics.registry(), FlowClock.SYSTEM,
                 config.token() != null);
-        OverloadControl overload = new OverloadControl(config.queueDelayMillis(), workers::queueName,
+        OverloadControl overload = new OverloadControl(config.queueDelayMillis(), workers.services()::queueName,
                 metrics.registry(), FlowClock.SYSTEM);
         workers.reportQueuesTo(overload::sample);
         CoordinatorStack stack = new CoordinatorStack(settings.isConfigured(), tenants,
@@ -224,7 +225,7 @@ public final class HttpServer implements AutoCloseable {
         NodeFeatures features = new NodeFeatures(config.token() != null, config.workers().isPaused(), config.seata() != null);
         monitoring = new Monitoring(lifecycle, metrics.registry(), settings, tokens, jwt, features);
         NativeApi api = new NativeApi(lifecycle, guard, config.limits().maxBranches(),
-                new Consequences(workers.workflowSteps()::mayBeWorkflow));
+                new Consequences(new WorkflowSteps(workers.services())::mayBeWorkflow));
         new RestEndpoints(entrance, api, config.workers().isPaused()).bind(builder);
         hellos = new HelloReplies(config.token(), () -> !settings.current().tenants().isEmpty());
         new GrpcEndpoints(entrance, api, workers, config.token(), hellos, config.maxRequestBytes()).bind(builder, dtm);
@@ -234,7 +235,7 @@ public final class HttpServer implements AutoCloseable {
         health = new HealthReporter(features, settings, monitoring, workers, tracing, metrics.registry());
         new HealthReportEndpoint(entrance, health).bind(builder);
         new WorkerEndpoints(workers).bind(builder, metrics);
-        new StepEndpoints(entrance, api, workers.workflowSteps()).bind(builder);
+        new StepEndpoints(entrance, api, new WorkflowSteps(workers.services())).bind(builder);
         cluster.bind(builder, metrics);
         ClusterConfig group = config.cluster();
         X509TrustManager trust = group == null ? null : group.trust();
@@ -284,12 +285,12 @@ public final class HttpServer implements AutoCloseable {
         metrics.gauge("holdfast.http.bodies.held.bytes", memory::bodyBytes);
         metrics.gauge("holdfast.http.responses.held.bytes", memory::responseBytes);
         metrics.gauge("holdfast.healing.replayed", forward::replayed);
-        metrics.gauge("holdfast.workers", () -> workers.workers().size());
-        metrics.gauge("holdfast.workers.slots", () -> workers.slots());
-        metrics.gauge("holdfast.workers.calls", () -> workers.taken());
-        metrics.gauge("holdfast.workers.calls.lost", workers::lostCalls);
-        metrics.gauge("holdfast.workers.calls.handed.back", workers::handedBack);
-        metrics.gauge("holdfast.workers.silent", workers::silentWorkers);
+        metrics.gauge("holdfast.workers", () -> workers.pool().workers().size());
+        metrics.gauge("holdfast.workers.slots", () -> workers.pool().slots());
+        metrics.gauge("holdfast.workers.calls", () -> workers.pool().taken());
+        metrics.gauge("holdfast.workers.calls.lost", workers.statistics()::lostCalls);
+        metrics.gauge("holdfast.workers.calls.handed.back", workers.statistics()::handedBack);
+        metrics.gauge("holdfast.workers.silent", workers.statistics()::silentWorkers);
         this.server = builder.build();
     }
 

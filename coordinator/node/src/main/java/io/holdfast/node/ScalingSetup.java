@@ -2,11 +2,12 @@ package io.holdfast.node;
 
 import io.holdfast.admission.settings.LiveSettings;
 import io.holdfast.auth.AccessToken;
-import io.holdfast.delivery.worker.Autoscaler;
-import io.holdfast.delivery.worker.ExternalWorkers;
-import io.holdfast.delivery.worker.LocalWorkers;
-import io.holdfast.delivery.worker.ScalingBounds;
-import io.holdfast.delivery.worker.ScalingSchedule;
+import io.holdfast.delivery.ParticipantRouter;
+import io.holdfast.delivery.scaling.Autoscaler;
+import io.holdfast.delivery.scaling.ExternalWorkers;
+import io.holdfast.delivery.scaling.LocalWorkers;
+import io.holdfast.delivery.scaling.ScalingBounds;
+import io.holdfast.delivery.scaling.ScalingSchedule;
 import io.holdfast.delivery.worker.WorkerPool;
 import io.holdfast.discovery.DiscoveryConfig;
 import io.holdfast.engine.EngineFigures;
@@ -36,8 +37,9 @@ final class ScalingSetup {
     }
 
     /** Null if the configuration asks for no scaling of workers. */
-    static @Nullable Autoscaler of(ServerConfig settings, String url, RunningEngine running, WorkerPool pool,
+    static @Nullable Autoscaler of(ServerConfig settings, String url, RunningEngine running, ParticipantRouter router,
             Class<?> main, LiveSettings live, MeterRegistry registry) {
+        WorkerPool pool = router.pool();
         WorkersConfig workers = settings.workers();
         ScalingSchedule schedule = new ScalingSchedule(live, InstantSource.system());
         schedule.monitor(registry, Math.max(workers.mostLocal(), workers.maxExternal()));

@@ -10,10 +10,10 @@ import io.holdfast.admission.settings.LiveSettings;
 import io.holdfast.admission.settings.SettingsReloader;
 import io.holdfast.admission.settings.SettingsReloader.InvalidSettingsException;
 import io.holdfast.config.ConfigException;
+import io.holdfast.delivery.ParticipantRouter;
 import io.holdfast.delivery.participant.HttpParticipants;
-import io.holdfast.delivery.worker.Autoscaler;
-import io.holdfast.delivery.worker.BranchMetrics;
-import io.holdfast.delivery.worker.WorkerPool;
+import io.holdfast.delivery.scaling.Autoscaler;
+import io.holdfast.delivery.scaling.BranchMetrics;
 import io.holdfast.discovery.Discovery;
 import io.holdfast.discovery.DiscoveryOptions;
 import io.holdfast.dtm.DtmCallbacks;
@@ -263,7 +263,7 @@ public final class ServerCommand implements Callable<Integer> {
                 CopyGuard.requireOriginal(settings.data());
             }
             LiveSettings live = reloader.live();
-            WorkerPool workers = new WorkerPool(participants, settings.workers().required());
+            ParticipantRouter workers = new ParticipantRouter(participants, settings.workers().required());
             if (settings.workers().isPaused()) {
                 workers.pause();
                 LOG.warn(
@@ -380,7 +380,7 @@ public final class ServerCommand implements Callable<Integer> {
      * a million transactions.
      */
     private static HttpServer open(ServerConfig settings, ServerMetrics metrics, AddressGuard guard,
-            WorkerPool workers, Tracing tracing, LiveSettings live, AuditLog audit,
+            ParticipantRouter workers, Tracing tracing, LiveSettings live, AuditLog audit,
             FutureTask<RunningEngine> starting) {
         HttpServer server = null;
         try {

@@ -13,7 +13,7 @@ import io.holdfast.components.FreePort;
 import io.holdfast.config.ConfigException;
 import io.holdfast.config.tls.Trust;
 import io.holdfast.core.Limits;
-import io.holdfast.delivery.worker.WorkerPool;
+import io.holdfast.delivery.ParticipantRouter;
 import io.holdfast.engine.EngineOptions.SnapshotOptions;
 import io.holdfast.engine.dispatch.DispatchOptions;
 import io.holdfast.ingress.http.ServerMetrics;
@@ -48,7 +48,7 @@ class HttpServerTest {
 
     private static final int SETTINGS = 4;
     private static final int MAX_CONCURRENT_STREAMS = 3;
-    private static final WorkerPool NO_WORKERS = new WorkerPool((call, whenDone) -> {
+    private static final ParticipantRouter NO_WORKERS = new ParticipantRouter((call, whenDone) -> {
         throw new AssertionError("nothing is called");
     }, true);
 

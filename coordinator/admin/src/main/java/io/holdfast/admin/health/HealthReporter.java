@@ -6,7 +6,7 @@ import io.holdfast.admin.monitoring.NodeFeatures;
 import io.holdfast.admin.overview.Overviews;
 import io.holdfast.admission.settings.LiveSettings;
 import io.holdfast.auth.Principal;
-import io.holdfast.delivery.worker.WorkerPool;
+import io.holdfast.delivery.ParticipantRouter;
 import io.holdfast.engine.Coordinator;
 import io.holdfast.runtime.trace.Tracing;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -29,14 +29,14 @@ public final class HealthReporter implements AutoCloseable {
     private final NodeFeatures features;
     private final LiveSettings settings;
     private final Monitoring monitoring;
-    private final WorkerPool workers;
+    private final ParticipantRouter workers;
     private final Tracing tracing;
     private final RejectionHistory rejections;
     private final Overviews overviews = new Overviews();
     private final ScheduledExecutorService sampler = Executors
             .newSingleThreadScheduledExecutor(Thread.ofPlatform().name("holdfast-health").daemon().factory());
 
-    public HealthReporter(NodeFeatures features, LiveSettings settings, Monitoring monitoring, WorkerPool workers,
+    public HealthReporter(NodeFeatures features, LiveSettings settings, Monitoring monitoring, ParticipantRouter workers,
             Tracing tracing, MeterRegistry meters) {
         this.features = features;
         this.settings = settings;
@@ -64,7 +64,7 @@ public final class HealthReporter implements AutoCloseable {
         return CompletableFuture.allOf(nodes, participants, overview, recent, locks).handleAsync((_, _) -> {
             Instant now = Instant.now().truncatedTo(ChronoUnit.MILLIS);
             return new Observations(now, settings.current(), features.hasToken(), features.servesSeata(),
-                    new InstanceChecks(workers.instances(null)), monitoring.statistics(),
+                    new InstanceChecks(workers.services().instances(null)), monitoring.statistics(),
                     rejections.sample(System.nanoTime()), tracing.isEnabled() ? tracing.coverage().recent(now) : null,
                     nodes, participants, overview, recent, locks).evaluate(thresholds);
         }, executor);

@@ -2,9 +2,9 @@ package io.holdfast.admin.health;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.holdfast.api.internal.BranchAddress;
-import io.holdfast.delivery.worker.InstanceView;
-import io.holdfast.delivery.worker.InstanceView.CalledBranch;
-import io.holdfast.delivery.worker.InstanceView.ImplementedBranch;
+import io.holdfast.delivery.branch.InstanceView;
+import io.holdfast.delivery.branch.InstanceView.CalledBranch;
+import io.holdfast.delivery.branch.InstanceView.ImplementedBranch;
 import java.lang.module.ModuleDescriptor;
 import java.time.Duration;
 import java.time.Instant;
@@ -124,11 +124,9 @@ final class InstanceChecks {
         for (InstanceView instance : instances) {
             String version = instance.clientVersion();
             try {
-                if (version == null
-                        || ModuleDescriptor.Version.parse(version)
+                if (ModuleDescriptor.Version.parse(version)
                                 .compareTo(ModuleDescriptor.Version.parse(serverVersion)) < 0) {
-                    result.find(instance.service(), "The client" + (version == null ? "" : " (" + version + ")")
-                            + " is older than the server.",
+                    result.find(instance.service(), "The client (" + version + ") is older than the server.",
                             "Set the service's io.holdfast dependencies to " + serverVersion + ", and deploy it.",
                             SET_DEPENDENCY.then("-Dincludes=io.holdfast", "-DdepVersion=" + serverVersion));
                 }

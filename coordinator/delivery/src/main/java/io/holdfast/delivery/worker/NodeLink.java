@@ -10,6 +10,7 @@ import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
 import io.holdfast.api.internal.Lease;
 import io.holdfast.api.internal.Pings;
+import io.holdfast.delivery.stream.WireCalls;
 import io.holdfast.engine.Participants;
 import io.holdfast.engine.Participants.Result;
 import io.holdfast.engine.lease.LeaseTerms;

@@ -1,4 +1,4 @@
-/** Calls to participants by separate processes: the workers, the pool of a coordinator, and the number of local workers. */
+/** Calls to URLs by separate processes: the worker, and the pool of workers on a coordinator. */
 @NullMarked
 package io.holdfast.delivery.worker;
 

@@ -7,7 +7,7 @@ import io.holdfast.admission.access.Session;
 import io.holdfast.api.internal.StreamFeatures;
 import io.holdfast.auth.AccessPolicy;
 import io.holdfast.auth.AccessToken;
-import io.holdfast.delivery.worker.WorkerPool;
+import io.holdfast.delivery.ParticipantRouter;
 import io.holdfast.engine.Coordinator;
 import io.holdfast.engine.operations.Bounds;
 import io.holdfast.engine.operations.OperatorCommand;
@@ -80,7 +80,7 @@ final class CoordinatorService extends CoordinatorImplBase {
     private final @Nullable AccessToken token;
     private final HelloReplies hellos;
 
-    CoordinatorService(Lifecycle lifecycle, NativeApi api, WorkerPool workers, @Nullable AccessToken token,
+    CoordinatorService(Lifecycle lifecycle, NativeApi api, ParticipantRouter workers, @Nullable AccessToken token,
             HelloReplies hellos,
             Tracing tracing) {
         this.token = token;

@@ -9,7 +9,7 @@ import com.linecorp.armeria.server.ServiceRequestContext;
 import io.grpc.BindableService;
 import io.grpc.Status;
 import io.holdfast.auth.AccessToken;
-import io.holdfast.delivery.worker.WorkerPool;
+import io.holdfast.delivery.ParticipantRouter;
 import io.holdfast.ingress.api.NativeApi;
 import io.holdfast.ingress.http.Entrance;
 import io.holdfast.ingress.http.GrpcMessages;
@@ -25,11 +25,11 @@ public final class GrpcEndpoints {
     private final Entrance entrance;
     private final NativeApi api;
     private final int maxMessageBytes;
-    private final WorkerPool workers;
+    private final ParticipantRouter workers;
     private final @Nullable AccessToken token;
     private final HelloReplies hellos;
 
-    public GrpcEndpoints(Entrance entrance, NativeApi api, WorkerPool workers, @Nullable AccessToken token,
+    public GrpcEndpoints(Entrance entrance, NativeApi api, ParticipantRouter workers, @Nullable AccessToken token,
             HelloReplies hellos,
             int maxMessageBytes) {
         this.token = token;

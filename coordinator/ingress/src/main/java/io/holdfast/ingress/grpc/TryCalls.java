@@ -6,9 +6,9 @@ import io.holdfast.api.Mode;
 import io.holdfast.api.Operation;
 import io.holdfast.api.internal.BranchAddress;
 import io.holdfast.core.Payload;
-import io.holdfast.delivery.worker.CallListener;
-import io.holdfast.delivery.worker.WireCalls;
-import io.holdfast.delivery.worker.WorkerPool;
+import io.holdfast.delivery.ParticipantRouter;
+import io.holdfast.delivery.stream.CallListener;
+import io.holdfast.delivery.stream.WireCalls;
 import io.holdfast.engine.Coordinator;
 import io.holdfast.engine.Participants.Call;
 import io.holdfast.engine.Participants.Result;
@@ -34,10 +34,10 @@ import java.util.concurrent.CompletableFuture;
 final class TryCalls {
 
     private final NativeOperations operations;
-    private final WorkerPool workers;
+    private final ParticipantRouter workers;
     private final Tracing tracing;
 
-    TryCalls(NativeOperations operations, WorkerPool workers, Tracing tracing) {
+    TryCalls(NativeOperations operations, ParticipantRouter workers, Tracing tracing) {
         this.tracing = tracing;
         this.operations = operations;
         this.workers = workers;

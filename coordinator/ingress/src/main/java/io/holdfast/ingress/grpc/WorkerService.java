@@ -6,8 +6,8 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.holdfast.admission.access.Session;
 import io.holdfast.api.ErrorCode;
-import io.holdfast.delivery.worker.WorkerPool;
-import io.holdfast.delivery.worker.WorkerSession;
+import io.holdfast.delivery.stream.SessionHost;
+import io.holdfast.delivery.stream.WorkerSession;
 import io.holdfast.ingress.http.GrpcMessages;
 import io.holdfast.rpc.v1.PoolFrame;
 import io.holdfast.rpc.v1.WorkerFrame;
@@ -26,10 +26,10 @@ public final class WorkerService extends WorkersGrpc.WorkersImplBase {
     /** Results are a word or a short error each. */
     private static final int MAX_FRAME_BYTES = 8 << 20;
 
-    private final WorkerPool pool;
+    private final SessionHost host;
 
-    public WorkerService(WorkerPool pool) {
-        this.pool = pool;
+    public WorkerService(SessionHost host) {
+        this.host = host;
     }
 
     public void bind(ServerBuilder server) {
@@ -43,7 +43,7 @@ public final class WorkerService extends WorkersGrpc.WorkersImplBase {
         // A stream has no fixed length; the slots limit the data in transfer.
         context.setMaxRequestLength(0);
         Session caller = Session.of(context);
-        WorkerSession session = new WorkerSession(pool, caller.principal(),
+        WorkerSession session = new WorkerSession(host, caller.principal(),
                 why -> caller.recordDenial(ErrorCode.FORBIDDEN, why), (ServerCallStreamObserver<PoolFrame>) observer,
                 context.eventLoop());
         session.start();

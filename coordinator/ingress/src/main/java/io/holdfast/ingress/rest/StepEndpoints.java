@@ -6,7 +6,7 @@ import com.linecorp.armeria.common.AggregatedHttpResponse;
 import com.linecorp.armeria.server.ServerBuilder;
 import io.holdfast.admin.diagnosis.Diagnosis;
 import io.holdfast.core.Transaction;
-import io.holdfast.delivery.worker.WorkflowSteps;
+import io.holdfast.delivery.branch.WorkflowSteps;
 import io.holdfast.engine.Coordinator.PendingCall;
 import io.holdfast.ingress.api.NativeApi;
 import io.holdfast.ingress.http.Endpoints;

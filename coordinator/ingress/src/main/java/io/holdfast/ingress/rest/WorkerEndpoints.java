@@ -9,8 +9,9 @@ import com.linecorp.armeria.server.Route;
 import com.linecorp.armeria.server.ServerBuilder;
 import io.holdfast.admission.access.Session;
 import io.holdfast.auth.Principal;
-import io.holdfast.delivery.worker.InstanceView;
-import io.holdfast.delivery.worker.WorkerPool;
+import io.holdfast.delivery.ParticipantRouter;
+import io.holdfast.delivery.branch.InstanceView;
+import io.holdfast.delivery.stream.WorkerFigures;
 import io.holdfast.ingress.http.ServerMetrics;
 import io.holdfast.protocol.Answers;
 import java.util.List;
@@ -28,10 +29,10 @@ public final class WorkerEndpoints {
     /** Over all instances. Limits a response to a few megabytes. */
     private static final int MAX_LISTED_BRANCHES = 20_000;
 
-    private final WorkerPool pool;
+    private final ParticipantRouter router;
 
-    public WorkerEndpoints(WorkerPool pool) {
-        this.pool = pool;
+    public WorkerEndpoints(ParticipantRouter router) {
+        this.router = router;
     }
 
     public void bind(ServerBuilder server, ServerMetrics metrics) {
@@ -45,9 +46,9 @@ public final class WorkerEndpoints {
     private HttpResponse branches(Principal principal) {
         ObjectNode body = Answers.object();
         ArrayNode branches = body.putArray("branches");
-        pool.branches(principal.tenant()).forEach(
+        router.services().branches(principal.tenant()).forEach(
                 (name, instances) -> branches.addObject().put("name", name).put("instances", instances));
-        List<InstanceView> connected = pool.instances(principal.tenant());
+        List<InstanceView> connected = router.services().instances(principal.tenant());
         ArrayNode listed = body.putArray("instances");
         int entries = 0;
         for (InstanceView instance : connected) {
@@ -63,9 +64,9 @@ public final class WorkerEndpoints {
     }
 
     private HttpResponse workers() {
-        ObjectNode body = Answers.object().put("required", pool.isRequired());
+        ObjectNode body = Answers.object().put("required", router.pool().isRequired());
         ArrayNode workers = body.putArray("workers");
-        for (WorkerPool.WorkerFigures worker : pool.workers()) {
+        for (WorkerFigures worker : router.pool().workers()) {
             ObjectNode one = workers.addObject().put("name", worker.name()).put("slots", worker.slots())
                     .put("calls", worker.taken());
             if (worker.cpuLoad() < 0) {

@@ -8,7 +8,7 @@ import io.holdfast.admission.address.AllowList;
 import io.holdfast.admission.address.NameResolver;
 import io.holdfast.auth.AccessToken;
 import io.holdfast.core.Limits;
-import io.holdfast.delivery.worker.WorkerPool;
+import io.holdfast.delivery.ParticipantRouter;
 import io.holdfast.engine.EngineOptions.SnapshotOptions;
 import io.holdfast.ingress.http.ServerMetrics;
 import io.holdfast.node.HttpServer;
@@ -105,7 +105,7 @@ class BackupEndpointsTest {
         HttpServer started = new HttpServer(new ServerConfig(directory, "127.0.0.1", 0, AllowList.LOOPBACK,
                 new AccessToken(TOKEN), null, false, Limits.DEFAULT, SnapshotOptions.DEFAULT,
                 ServerConfig.DEFAULT_MAX_REQUEST_BYTES, 0, backups, null, WorkersConfig.NONE), metrics, guard,
-                new WorkerPool((call, whenDone) -> {
+                new ParticipantRouter((call, whenDone) -> {
                     throw new AssertionError("nothing is called");
                 }, true));
         server = started;

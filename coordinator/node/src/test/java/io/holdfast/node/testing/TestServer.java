@@ -10,7 +10,7 @@ import io.holdfast.admission.audit.AuditLog;
 import io.holdfast.admission.settings.LiveSettings;
 import io.holdfast.auth.AccessToken;
 import io.holdfast.core.Limits;
-import io.holdfast.delivery.worker.WorkerPool;
+import io.holdfast.delivery.ParticipantRouter;
 import io.holdfast.engine.Coordinator;
 import io.holdfast.engine.EngineOptions.SnapshotOptions;
 import io.holdfast.ingress.http.ServerMetrics;
@@ -54,7 +54,7 @@ public final class TestServer implements AutoCloseable {
 
     public final RecordingCoordinator coordinator = new RecordingCoordinator();
     /** Workers are required: nothing is called in the process of the test. */
-    public final WorkerPool workers = new WorkerPool((call, whenDone) -> {
+    public final ParticipantRouter workers = new ParticipantRouter((call, whenDone) -> {
         throw new AssertionError("called without a worker");
     }, true);
     public final HttpServer server;

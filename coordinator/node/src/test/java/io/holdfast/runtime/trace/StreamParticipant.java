@@ -4,7 +4,7 @@ import static io.holdfast.testkit.Conditions.eventually;
 
 import io.grpc.ManagedChannel;
 import io.grpc.stub.StreamObserver;
-import io.holdfast.delivery.worker.WireCalls;
+import io.holdfast.delivery.stream.WireCalls;
 import io.holdfast.engine.Participants.Call;
 import io.holdfast.rpc.v1.OfferedBranch;
 import io.holdfast.rpc.v1.PoolFrame;
@@ -32,7 +32,7 @@ final class StreamParticipant implements StreamObserver<PoolFrame>, AutoCloseabl
 
     StreamParticipant(ManagedChannel channel, String... branches) {
         server = WorkersGrpc.newStub(channel).work(this);
-        WorkerHello.Builder hello = WorkerHello.newBuilder().setName("shop").setSlots(8);
+        WorkerHello.Builder hello = WorkerHello.newBuilder().setClientVersion("test").setName("shop").setSlots(8);
         for (String branch : branches) {
             hello.addBranches(OfferedBranch.newBuilder().setName(branch).setFence("a"));
         }

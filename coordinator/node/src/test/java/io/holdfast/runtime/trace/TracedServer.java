@@ -8,8 +8,8 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.holdfast.admission.address.AddressGuard;
 import io.holdfast.admission.address.AllowList;
 import io.holdfast.admission.address.NameResolver;
+import io.holdfast.delivery.ParticipantRouter;
 import io.holdfast.delivery.participant.HttpParticipants;
-import io.holdfast.delivery.worker.WorkerPool;
 import io.holdfast.dtm.DtmCallbacks;
 import io.holdfast.engine.StorageException;
 import io.holdfast.ingress.http.ServerMetrics;
@@ -63,7 +63,7 @@ final class TracedServer implements AutoCloseable {
         participant.start();
         ServerConfig config = ConfigLoader.load(null,
                 Map.of(Setting.PORT, List.of("0"), Setting.DATA, List.of(data.toString())));
-        WorkerPool workers = new WorkerPool(participants, false);
+        ParticipantRouter workers = new ParticipantRouter(participants, false);
         tracing = Tracing.from(environment, metrics.registry(), () -> Instant.now().plus(clockOffset));
         engine = Nodes.start(config, tracing.around(new DtmCallbacks(workers)));
         server = new HttpServer(config, metrics, guard, workers, tracing);

@@ -61,7 +61,7 @@ class SimulatorRulesTest {
     @ArchTest
     static final ArchRule itsWorkersLeaseAsThoseOfTheServer = classes().that()
             .haveFullyQualifiedName("io.holdfast.simulator.SimSession").or()
-            .haveFullyQualifiedName("io.holdfast.delivery.worker.WorkerSession").should()
+            .haveFullyQualifiedName("io.holdfast.delivery.stream.WorkerSession").should()
             .callMethod(LeasedCalls.class, "send", Object.class, int.class, long.class)
             .andShould().callMethod(LeasedCalls.class, "giveUp", long.class);
 
