@@ -227,10 +227,8 @@ class PreparedTransactionsTest {
         assertThat(finished.terms().callHeaders()).isEqualTo(HEADERS);
         rig = rig.restart();
         assertThat(find("w")).isEqualTo(finished);
-        StoredEncoder encoder = new StoredEncoder();
-        encoder.reset(0);
-        encoder.unfinished(new Unfinished(finished, 0));
-        assertThat(new StoredDecoder().unfinished(encoder.bytes(), 0, encoder.size()).transaction())
+        byte[] stored = StoredEncoder.unfinished(new Unfinished(finished, 0));
+        assertThat(new StoredDecoder().unfinished(stored, 0, stored.length).transaction())
                 .isEqualTo(finished);
     }
 

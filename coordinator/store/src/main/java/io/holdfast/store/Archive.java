@@ -4,7 +4,6 @@ import io.holdfast.core.Finished;
 import io.holdfast.engine.StorageException;
 import io.holdfast.engine.Store.FinishedVisitor;
 import io.holdfast.engine.codec.StoredDecoder;
-import io.holdfast.engine.codec.StoredEncoder;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -32,7 +31,6 @@ final class Archive {
 
     private final Database db;
     private final StoreErrors errors;
-    private final StoredEncoder encoder;
     private final Sealed sealed;
     private final StoredDecoder decoder = new StoredDecoder();
     private final BatchBuffer batch = new BatchBuffer();
@@ -43,10 +41,9 @@ final class Archive {
     private final byte[] place = new byte[PLACE_BYTES];
     private long nextOrdinal;
 
-    Archive(Database db, StoreErrors errors, StoredEncoder encoder, Sealed sealed) {
+    Archive(Database db, StoreErrors errors, Sealed sealed) {
         this.db = db;
         this.errors = errors;
-        this.encoder = encoder;
         this.sealed = sealed;
         for (Family family : Family.OUTCOMES) {
             outcomes.put(family, new Outcome());
@@ -162,8 +159,8 @@ final class Archive {
     private void putChunk(Family family, List<Finished> rows) {
         long first = rows.getFirst().finishedOrdinal();
         byte[] key = Keys.ordinal(first);
-        Chunk.encode(key, rows, encoder, sealed);
-        batch.put(db.id(family), key, encoder.bytes(), encoder.size());
+        byte[] value = Chunk.encode(key, rows, sealed);
+        batch.put(db.id(family), key, value, value.length);
         ByteBuffer.wrap(place).put((byte) family.outcomeNumber()).putLong(first);
         for (int i = 0; i < rows.size(); i++) {
             place[PLACE_BYTES - 1] = (byte) i;

@@ -25,18 +25,18 @@ record Chunk(Family outcome, byte[] key, byte[] value) {
     private static final int LATEST_END_AT = LAST_AT + Long.BYTES;
     private static final int HEADER_BYTES = LATEST_END_AT + Long.BYTES;
 
-    /** Writes the rows into {@code encoder}, whose bytes are then the value. */
-    static void encode(byte[] key, List<Finished> rows, StoredEncoder encoder, Sealed sealed) {
-        encoder.reset(HEADER_BYTES);
+    /** The value that holds these rows. */
+    static byte[] encode(byte[] key, List<Finished> rows, Sealed sealed) {
         long latestEnd = Long.MIN_VALUE;
-        for (int i = 0; i < rows.size(); i++) {
-            Finished row = rows.get(i);
-            encoder.finished(row);
+        for (Finished row : rows) {
             latestEnd = Math.max(latestEnd, row.transaction().finishedWallMillis());
         }
-        ByteBuffer.wrap(encoder.bytes()).putInt(COUNT_AT, rows.size())
-                .putLong(LAST_AT, rows.getLast().finishedOrdinal()).putLong(LATEST_END_AT, latestEnd);
-        sealed.seal(key, encoder.bytes(), encoder.size());
+        byte[] message = StoredEncoder.chunk(rows);
+        byte[] value = ByteBuffer.allocate(HEADER_BYTES + message.length).putInt(COUNT_AT, rows.size())
+                .putLong(LAST_AT, rows.getLast().finishedOrdinal()).putLong(LATEST_END_AT, latestEnd)
+                .put(HEADER_BYTES, message).array();
+        sealed.seal(key, value, value.length);
+        return value;
     }
 
     /** Verifies the checksum before any other byte is used. */

@@ -51,7 +51,6 @@ public final class RocksStore implements Store {
     private final Path directory;
     private final StoreOptions options;
     private final StoreErrors errors;
-    private final StoredEncoder encoder = new StoredEncoder();
     private final Sealed sealed = new Sealed();
     private final BatchBuffer batch = new BatchBuffer();
     /** Readers on other threads hold the read lock, {@link #close} holds the write lock. */
@@ -79,7 +78,7 @@ public final class RocksStore implements Store {
         }
         failed = true;
         Database opened = open();
-        Archive rows = new Archive(opened, errors, encoder, sealed);
+        Archive rows = new Archive(opened, errors, sealed);
         Core core = restore(opened, rows);
         archive = rows;
         failed = false;
@@ -209,13 +208,9 @@ public final class RocksStore implements Store {
      * durable together with the rest of the snapshot, or not at all.
      */
     private void putChanges(Database to, Snapshot snapshot) throws StorageException {
-        encoder.reset(Sealed.CRC_BYTES);
-        encoder.header(snapshot.header());
-        putEncoded(to, Family.META, Keys.SNAPSHOT);
+        putSealed(to, Family.META, Keys.SNAPSHOT, StoredEncoder.header(snapshot.header()));
         for (Unfinished changed : snapshot.changed()) {
-            encoder.reset(Sealed.CRC_BYTES);
-            encoder.unfinished(changed);
-            putEncoded(to, Family.LIVE, Keys.ordinal(changed.ordinal()));
+            putSealed(to, Family.LIVE, Keys.ordinal(changed.ordinal()), StoredEncoder.unfinished(changed));
             writeIfFull(to);
         }
         for (Snapshot.Removed removed : snapshot.removed()) {
@@ -231,9 +226,9 @@ public final class RocksStore implements Store {
         }
     }
 
-    private void putEncoded(Database to, Family family, byte[] key) {
-        sealed.seal(key, encoder.bytes(), encoder.size());
-        batch.put(to.id(family), key, encoder.bytes(), encoder.size());
+    private void putSealed(Database to, Family family, byte[] key, byte[] contents) {
+        byte[] value = sealed.sealed(key, contents);
+        batch.put(to.id(family), key, value, value.length);
     }
 
     /** The sizes show which payloads exist. */

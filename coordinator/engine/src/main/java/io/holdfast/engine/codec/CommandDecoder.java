@@ -6,25 +6,32 @@ import io.holdfast.api.Decision;
 import io.holdfast.api.Mode;
 import io.holdfast.api.Operation;
 import io.holdfast.core.Attributes;
+import io.holdfast.core.BranchSpec;
 import io.holdfast.core.CallPolicy;
 import io.holdfast.core.CallSummary;
 import io.holdfast.core.Command;
 import io.holdfast.core.Limits;
 import io.holdfast.core.Payload;
 import io.holdfast.core.SagaOrder;
+import io.holdfast.wire.log.v1.Begin;
+import io.holdfast.wire.log.v1.Header;
+import io.holdfast.wire.log.v1.Label;
 import io.holdfast.wire.log.v1.LogCommand;
+import io.holdfast.wire.log.v1.Register;
+import io.holdfast.wire.log.v1.Tried;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Converts those log messages to commands that {@link EntryReader} does not parse by hand. Thread-safe: no state. */
+/** Converts log messages to commands, some parts of which the store uses too. Thread-safe: no state. */
 final class CommandDecoder {
 
     private CommandDecoder() {
     }
 
-    static Command command(LogCommand from) throws InvalidProtocolBufferException {
+    static Command command(LogCommand from, RepeatedTexts texts) throws InvalidProtocolBufferException {
         return switch (from.getCommandCase()) {
-            case BEGIN, REGISTER -> throw new IllegalStateException("begin and register are read by hand");
+            case BEGIN -> begin(from.getBegin(), texts);
+            case REGISTER -> register(from.getRegister());
             case BIND ->
                 new Command.Bind(from.getBind().getGid(), from.getBind().getBranchId(), from.getBind().getAddress());
             case DECIDE -> decide(from.getDecide());
@@ -51,11 +58,7 @@ final class CommandDecoder {
             case ANSWERED -> {
                 var a = from.getAnswered();
                 yield new Command.Answered(a.getGid(), a.getBranchIndex(), operation(a.getOperation()), a.getSuccess(),
-                        a.getAlreadyDone(), a.getDetail(),
-                        a.hasSummary()
-                                ? new CallSummary(a.getSummary().getAttempts(),
-                                        a.getSummary().getFirstStartWallMillis(), a.getSummary().getLastTookMillis())
-                                : null);
+                        a.getAlreadyDone(), a.getDetail(), a.hasSummary() ? summary(a.getSummary()) : null);
             }
             case ATTEMPT_FAILED -> {
                 var f = from.getAttemptFailed();
@@ -78,16 +81,60 @@ final class CommandDecoder {
                 var o = from.getOperate();
                 yield new Command.Operate(o.getGid(), action(o.getAction()), o.getActor(), o.getReason());
             }
-            case BOOT -> boot(from.getBoot());
+            case BOOT -> new Command.Boot(from.getBoot().getBootNumber(), from.getBoot().getIdSalt(),
+                    limits(from.getBoot().getLimits()));
             case ACTIVATE -> new Command.Activate(from.getActivate().getVersion());
             case HOLD_UNFINISHED -> new Command.HoldUnfinished();
             case PUT_VALUE -> {
                 var p = from.getPutValue();
                 yield new Command.PutValue(p.getNamespace(), p.getKey(), p.getValue(), p.getExpectedVersion());
             }
-            case COMMAND_NOT_SET -> throw new InvalidProtocolBufferException(
-                    "the entry holds a command that this build does not know: it was written by a newer one");
+            case COMMAND_NOT_SET -> throw unknownCommand();
         };
+    }
+
+    private static Command begin(Begin from, RepeatedTexts texts) throws InvalidProtocolBufferException {
+        Mode mode = mode(from.getMode());
+        Attributes attributes = attributes(from.getAttributes(), texts);
+        return new Command.Begin(from.getGid(), mode, from.getDeadlineMillis(),
+                from.hasPolicy() ? policy(from.getPolicy()) : CallPolicy.NATIVE,
+                from.hasOrder() ? order(from.getOrder()) : SagaOrder.SEQUENTIAL, attributes,
+                branches(from.getBranchesList()), from.getLookedAt(),
+                from.hasKindTerms() ? KindCodec.terms(from.getKindTerms()) : KindCodec.implied(mode, attributes),
+                from.hasImported() ? ImportCodec.decode(from.getImported()) : null);
+    }
+
+    private static Command register(Register from) throws InvalidProtocolBufferException {
+        List<Command.Tried> tried = new ArrayList<>(from.getTriedCount());
+        for (Tried one : from.getTriedList()) {
+            tried.add(new Command.Tried(one.getBranchId(), one.hasResult() ? payload(one.getResult()) : null));
+        }
+        return new Command.Register(from.getGid(), branches(from.getBranchesList()), from.getJoined(), tried,
+                from.getKindValue() == 0 ? null : KindCodec.kind(from.getKindValue()));
+    }
+
+    private static List<BranchSpec> branches(List<io.holdfast.wire.log.v1.BranchSpec> from) {
+        List<BranchSpec> branches = new ArrayList<>(from.size());
+        from.forEach(branch -> branches.add(branch(branch)));
+        return branches;
+    }
+
+    static BranchSpec branch(io.holdfast.wire.log.v1.BranchSpec from) {
+        return new BranchSpec(from.getBranchId(), from.getForwardUrl(), from.getBackwardUrl(),
+                payload(from.getPayload()));
+    }
+
+    static Attributes attributes(io.holdfast.wire.log.v1.Attributes from, RepeatedTexts texts) {
+        List<Attributes.Header> headers = new ArrayList<>(from.getHeadersCount());
+        for (Header header : from.getHeadersList()) {
+            headers.add(new Attributes.Header(texts.shared(header.getName()), texts.shared(header.getValue())));
+        }
+        List<Attributes.Label> labels = new ArrayList<>(from.getLabelsCount());
+        for (Label label : from.getLabelsList()) {
+            labels.add(new Attributes.Label(texts.shared(label.getName()), texts.shared(label.getValue())));
+        }
+        return new Attributes(texts.shared(from.getWire()), from.getTraceparent(), from.getBusinessKey(),
+                from.getCustomData(), headers, from.getWaitResult(), labels);
     }
 
     static CallPolicy policy(io.holdfast.wire.log.v1.CallPolicy from) {
@@ -102,8 +149,7 @@ final class CommandDecoder {
 
     private static List<Command.TryResult> tryResults(List<io.holdfast.wire.log.v1.TryResult> from) {
         List<Command.TryResult> results = new ArrayList<>(from.size());
-        from
-                .forEach(r -> results.add(new Command.TryResult(r.getBranchId(), payload(r.getPayload()))));
+        from.forEach(r -> results.add(new Command.TryResult(r.getBranchId(), payload(r.getPayload()))));
         return results;
     }
 
@@ -127,21 +173,24 @@ final class CommandDecoder {
                 .stream().map(header -> new Attributes.Header(header.getName(), header.getValue())).toList());
     }
 
-    private static Command boot(io.holdfast.wire.log.v1.Boot from) {
-        var limits = from.getLimits();
-        return new Command.Boot(from.getBootNumber(), from.getIdSalt(), new Limits(limits.getMaxUnfinished(),
-                limits.getMaxLiveBytes(), limits.getMaxBranches(), limits.getMaxFinished()));
+    static Limits limits(io.holdfast.wire.log.v1.Limits from) {
+        return new Limits(from.getMaxUnfinished(), from.getMaxLiveBytes(), from.getMaxBranches(),
+                from.getMaxFinished());
     }
 
-    private static Payload payload(ByteString bytes) {
+    static CallSummary summary(io.holdfast.wire.log.v1.CallSummary from) {
+        return new CallSummary(from.getAttempts(), from.getFirstStartWallMillis(), from.getLastTookMillis());
+    }
+
+    static Payload payload(ByteString bytes) {
         return Payload.of(bytes.toByteArray());
     }
 
-    static Mode mode(int number) throws InvalidProtocolBufferException {
-        return switch (number) {
-            case io.holdfast.wire.log.v1.Mode.MODE_TCC_VALUE -> Mode.TCC;
-            case io.holdfast.wire.log.v1.Mode.MODE_SAGA_VALUE -> Mode.SAGA;
-            default -> throw unknown("mode");
+    static Mode mode(io.holdfast.wire.log.v1.Mode from) throws InvalidProtocolBufferException {
+        return switch (from) {
+            case MODE_TCC -> Mode.TCC;
+            case MODE_SAGA -> Mode.SAGA;
+            case MODE_UNSPECIFIED, UNRECOGNIZED -> throw unknown("mode");
         };
     }
 
@@ -171,5 +220,10 @@ final class CommandDecoder {
     static InvalidProtocolBufferException unknown(String what) {
         return new InvalidProtocolBufferException(
                 "the entry holds a value of " + what + " that this build does not know: it was written by a newer one");
+    }
+
+    static InvalidProtocolBufferException unknownCommand() {
+        return new InvalidProtocolBufferException(
+                "the entry holds a command that this build does not know: it was written by a newer one");
     }
 }

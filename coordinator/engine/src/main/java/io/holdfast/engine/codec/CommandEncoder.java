@@ -21,7 +21,7 @@ import io.holdfast.wire.log.v1.OperatorAction;
 import io.holdfast.wire.log.v1.Predecessors;
 import io.holdfast.wire.log.v1.Register;
 
-/** Converts commands to log messages. Thread-safe: no state. */
+/** Converts commands to log messages, some parts of which the store uses too. Thread-safe: no state. */
 public final class CommandEncoder {
 
     private CommandEncoder() {
@@ -117,20 +117,20 @@ public final class CommandEncoder {
         return to.build();
     }
 
-    private static io.holdfast.wire.log.v1.CallPolicy policy(CallPolicy policy) {
+    static io.holdfast.wire.log.v1.CallPolicy policy(CallPolicy policy) {
         return io.holdfast.wire.log.v1.CallPolicy.newBuilder().setRequestTimeoutMillis(policy.requestTimeoutMillis())
                 .setRetryBaseMillis(policy.retryBaseMillis()).setRetryCapMillis(policy.retryCapMillis())
                 .setOngoingMillis(policy.ongoingMillis()).setRetryLimit(policy.retryLimit()).build();
     }
 
-    private static io.holdfast.wire.log.v1.SagaOrder order(SagaOrder order) {
+    static io.holdfast.wire.log.v1.SagaOrder order(SagaOrder order) {
         var to = io.holdfast.wire.log.v1.SagaOrder.newBuilder().setConcurrent(order.concurrent())
                 .setReversed(order.reversed());
         order.predecessors().forEach(p -> to.addPredecessors(Predecessors.newBuilder().addAllBranchIndex(p)));
         return to.build();
     }
 
-    private static io.holdfast.wire.log.v1.Attributes attributes(Attributes attributes) {
+    static io.holdfast.wire.log.v1.Attributes attributes(Attributes attributes) {
         var to = io.holdfast.wire.log.v1.Attributes.newBuilder().setWire(attributes.wire())
                 .setTraceparent(attributes.traceparent()).setBusinessKey(attributes.businessKey())
                 .setCustomData(attributes.customData()).setWaitResult(attributes.waitResult());
@@ -197,17 +197,17 @@ public final class CommandEncoder {
         return io.holdfast.wire.log.v1.Header.newBuilder().setName(header.name()).setValue(header.value()).build();
     }
 
-    private static io.holdfast.wire.log.v1.Limits limits(Limits limits) {
+    static io.holdfast.wire.log.v1.Limits limits(Limits limits) {
         return io.holdfast.wire.log.v1.Limits.newBuilder().setMaxUnfinished(limits.maxUnfinished())
                 .setMaxLiveBytes(limits.maxLiveBytes()).setMaxBranches(limits.maxBranches())
                 .setMaxFinished(limits.maxFinished()).build();
     }
 
-    private static com.google.protobuf.ByteString bytes(Payload payload) {
+    static com.google.protobuf.ByteString bytes(Payload payload) {
         return UnsafeByteOperations.unsafeWrap(payload.bytes());
     }
 
-    private static Mode mode(io.holdfast.api.Mode mode) {
+    static Mode mode(io.holdfast.api.Mode mode) {
         return switch (mode) {
             case TCC -> Mode.MODE_TCC;
             case SAGA -> Mode.MODE_SAGA;
@@ -224,7 +224,7 @@ public final class CommandEncoder {
         };
     }
 
-    private static OperatorAction action(Command.OperatorAction action) {
+    static OperatorAction action(Command.OperatorAction action) {
         return switch (action) {
             case RETRY -> OperatorAction.OPERATOR_ACTION_RETRY;
             case PAUSE -> OperatorAction.OPERATOR_ACTION_PAUSE;
@@ -248,10 +248,12 @@ public final class CommandEncoder {
                 .setSuccess(answered.success()).setAlreadyDone(answered.alreadyDone())
                 .setDetail(answered.detail());
         CallSummary summary = answered.summary();
-        return summary == null
-                ? to
-                : to.setSummary(io.holdfast.wire.log.v1.CallSummary.newBuilder().setAttempts(summary.attempts())
-                        .setFirstStartWallMillis(summary.firstStartWallMillis())
-                        .setLastTookMillis(summary.lastTookMillis()));
+        return summary == null ? to : to.setSummary(summary(summary));
+    }
+
+    static io.holdfast.wire.log.v1.CallSummary summary(CallSummary summary) {
+        return io.holdfast.wire.log.v1.CallSummary.newBuilder().setAttempts(summary.attempts())
+                .setFirstStartWallMillis(summary.firstStartWallMillis()).setLastTookMillis(summary.lastTookMillis())
+                .build();
     }
 }

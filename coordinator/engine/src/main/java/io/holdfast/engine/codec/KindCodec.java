@@ -60,8 +60,7 @@ final class KindCodec {
         }).build();
     }
 
-    static KindTerms terms(byte[] bytes) throws InvalidProtocolBufferException {
-        var from = io.holdfast.wire.log.v1.KindTerms.parseFrom(bytes);
+    static KindTerms terms(io.holdfast.wire.log.v1.KindTerms from) throws InvalidProtocolBufferException {
         TransactionKind kind = kind(from.getKindValue());
         if (from.hasManaged()) {
             return ResourceCodec.managed(from.getManaged());
@@ -81,9 +80,9 @@ final class KindCodec {
         };
     }
 
-    /** The typed terms of a record, or those that its mode and attributes imply if it has none. */
-    static KindTerms orImplied(@Nullable KindTerms typed, Mode mode, Attributes attributes) {
-        return typed == null ? LegacyKinds.terms(mode, attributes, LegacyDelay::millis) : typed;
+    /** The terms of a record that has no typed ones. */
+    static KindTerms implied(Mode mode, Attributes attributes) {
+        return LegacyKinds.terms(mode, attributes, LegacyDelay::millis);
     }
 
     static io.holdfast.wire.log.v1.Callback encode(Callback callback) {

@@ -2,24 +2,22 @@ package io.holdfast.engine.codec;
 
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
-import com.google.protobuf.Parser;
 import com.google.protobuf.WireFormat;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Reads protobuf messages in memory field by field, without the generated classes, because a start reads a million of
- * them. Not thread-safe: it caches repeated texts.
- */
+/** Reads protobuf messages in memory field by field, for {@link StoredDecoder}. Not thread-safe. */
 final class MessageInput {
 
-    private final RepeatedTexts repeated = new RepeatedTexts();
+    private final RepeatedTexts repeated;
     private byte[] bytes = new byte[0];
     private int offset;
     private CodedInputStream in = CodedInputStream.newInstance(bytes);
     private int tag;
-    private int enteredAt;
-    private int enteredBytes;
+
+    MessageInput(RepeatedTexts repeated) {
+        this.repeated = repeated;
+    }
 
     /** Starts to read a message. */
     void open(byte[] from, int fromOffset, int length) {
@@ -41,20 +39,7 @@ final class MessageInput {
 
     /** Enters the message that is the value of the field; {@link #leave} needs the result. */
     int enter() throws IOException {
-        enteredBytes = in.readRawVarint32();
-        enteredAt = offset + in.getTotalBytesRead();
-        return in.pushLimit(enteredBytes);
-    }
-
-    /**
-     * Parses the message entered last with its generated class. Only its first {@link #nextField} may have been read.
-     */
-    <T> T whole(Parser<T> parser) throws IOException {
-        if (tag != 0) {
-            // Checks that all its bytes are there.
-            in.skipField(tag);
-        }
-        return parser.parseFrom(bytes, enteredAt, enteredBytes);
+        return in.pushLimit(in.readRawVarint32());
     }
 
     void leave(int outer) {

@@ -21,6 +21,12 @@ final class RepeatedTexts {
     private final byte[] @Nullable [] keys = new byte[SLOTS] @Nullable [];
     private final String[] texts = new String[SLOTS];
 
+    String shared(String text) {
+        byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
+        return text(bytes, 0, bytes.length);
+    }
+
+    /** Creates no string for bytes that it remembers. */
     String text(byte[] bytes, int offset, int length) {
         if (length == 0) {
             return "";

@@ -1,12 +1,9 @@
 package io.holdfast.engine.codec;
 
 import com.google.protobuf.InvalidProtocolBufferException;
-import com.google.protobuf.UnsafeByteOperations;
-import io.holdfast.core.BranchSpec;
 import io.holdfast.core.Command;
 import io.holdfast.core.KindTerms;
 import io.holdfast.core.LockRequest;
-import io.holdfast.core.Payload;
 import io.holdfast.core.RecoveryDirection;
 import io.holdfast.core.Resource;
 import io.holdfast.core.ResourceClient;
@@ -37,7 +34,7 @@ final class ResourceCodec {
                     .setWaitMillis(enlist.waitMillis()));
             case Command.Report report -> to.setReport(Report.newBuilder().setGid(report.gid())
                     .setBranchId(report.branchId()).setOutcome(encode(report.outcome()))
-                    .setPayload(UnsafeByteOperations.unsafeWrap(report.payload().bytes())));
+                    .setPayload(CommandEncoder.bytes(report.payload())));
             case Command.Conclude conclude -> to.setConclude(Conclude.newBuilder().setGid(conclude.gid())
                     .setDecision(CommandEncoder.decision(conclude.decision())));
             case Command.Recover recover ->
@@ -46,7 +43,7 @@ final class ResourceCodec {
     }
 
     static Command enlist(Enlist from) throws InvalidProtocolBufferException {
-        return new Command.Enlist(from.getGid(), branch(from.getBranch()), resource(from.getResource()),
+        return new Command.Enlist(from.getGid(), CommandDecoder.branch(from.getBranch()), resource(from.getResource()),
                 from.getWaitMillis());
     }
 
@@ -58,7 +55,7 @@ final class ResourceCodec {
             case UNRECOGNIZED -> throw CommandDecoder.unknown("outcome");
         };
         return new Command.Report(from.getGid(), from.getBranchId(), outcome,
-                Payload.of(from.getPayload().toByteArray()));
+                CommandDecoder.payload(from.getPayload()));
     }
 
     private static PhaseOne encode(Command.PhaseOne outcome) {
@@ -67,11 +64,6 @@ final class ResourceCodec {
             case FAILED -> PhaseOne.PHASE_ONE_FAILED;
             case READ_ONLY -> PhaseOne.PHASE_ONE_READ_ONLY;
         };
-    }
-
-    private static BranchSpec branch(io.holdfast.wire.log.v1.BranchSpec from) {
-        return new BranchSpec(from.getBranchId(), from.getForwardUrl(), from.getBackwardUrl(),
-                Payload.of(from.getPayload().toByteArray()));
     }
 
     static io.holdfast.wire.log.v1.Resource encode(Resource resource) {
@@ -136,8 +128,8 @@ final class ResourceCodec {
     static KindTerms managed(ManagedTerms from) throws InvalidProtocolBufferException {
         List<LockRequest> waiting = new ArrayList<>();
         for (var request : from.getWaitingList()) {
-            waiting.add(new LockRequest(request.getTicket(), request.getUntilMillis(), branch(request.getBranch()),
-                    resource(request.getResource())));
+            waiting.add(new LockRequest(request.getTicket(), request.getUntilMillis(),
+                    CommandDecoder.branch(request.getBranch()), resource(request.getResource())));
         }
         return new KindTerms.Managed(from.getSequential(), from.getExpired(), waiting,
                 from.hasIncident() ? resource(from.getIncident()) : null,

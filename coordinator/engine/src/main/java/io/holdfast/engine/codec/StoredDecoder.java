@@ -13,7 +13,6 @@ import io.holdfast.core.Finished;
 import io.holdfast.core.Hold;
 import io.holdfast.core.KindTerms;
 import io.holdfast.core.LegacyKinds;
-import io.holdfast.core.Limits;
 import io.holdfast.core.Payload;
 import io.holdfast.core.Resource;
 import io.holdfast.core.SagaOrder;
@@ -36,8 +35,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts messages of the store to transactions and headers. Parsed by hand, because a start reads a million of them;
- * generated classes parse messages with few fields. Not thread-safe: it caches repeated texts.
+ * Converts messages of the store to transactions and headers. A restart may read a million transactions and is measurably
+ * slower with the generated classes, so transactions and branches are parsed by hand, and only their optional parts with
+ * generated classes. Not thread-safe: it shares repeated texts.
  */
 public final class StoredDecoder {
 
@@ -46,17 +46,14 @@ public final class StoredDecoder {
 
     static final Attributes ABSENT_ATTRIBUTES = new Attributes("native", "", "", "", List.of(), false);
 
-    private final MessageInput in = new MessageInput();
+    private final RepeatedTexts texts = new RepeatedTexts();
+    private final MessageInput in = new MessageInput(texts);
 
     /** Reads a {@link CutHeader}. */
     public Snapshot.Header header(byte[] from, int offset, int length) throws InvalidProtocolBufferException {
         CutHeader header = CutHeader.parser().parseFrom(from, offset, length);
-        var limits = header.getLimits();
         return new Snapshot.Header(header.getSequence(), header.getNowMillis(), header.getWallMillis(),
-                header.getBootNumber(),
-                header.getActiveVersion(),
-                new Limits(limits.getMaxUnfinished(), limits.getMaxLiveBytes(), limits.getMaxBranches(),
-                        limits.getMaxFinished()),
+                header.getBootNumber(), header.getActiveVersion(), CommandDecoder.limits(header.getLimits()),
                 header.getCreatedOrdinals(), header.getFinishedOrdinals(), header.getFinishedKept(),
                 header.getEvictedThrough(), header.getValuesList().stream().map(StoredDecoder::value).toList());
     }
@@ -181,7 +178,7 @@ public final class StoredDecoder {
                 case StoredTransaction.FAILED_ATTEMPTS_FIELD_NUMBER -> failedAttempts = in.int32();
                 case StoredTransaction.REASON_FIELD_NUMBER -> reason = in.text();
                 case StoredTransaction.ATTRIBUTES_FIELD_NUMBER ->
-                    attributes = AttributesReader.read(in);
+                    attributes = CommandDecoder.attributes(io.holdfast.wire.log.v1.Attributes.parseFrom(in.bytes()), texts);
                 case StoredTransaction.POLICY_FIELD_NUMBER ->
                     policy = CommandDecoder.policy(io.holdfast.wire.log.v1.CallPolicy.parseFrom(in.bytes()));
                 case StoredTransaction.ORDER_FIELD_NUMBER ->
@@ -194,14 +191,15 @@ public final class StoredDecoder {
                     audit.add(audit(AuditLine.parseFrom(in.bytes())));
                 }
                 case StoredTransaction.HEARTBEAT_AT_MILLIS_FIELD_NUMBER -> heartbeatAtMillis = in.int64();
-                case StoredTransaction.KIND_TERMS_FIELD_NUMBER -> kindTerms = KindCodec.terms(in.bytes());
+                case StoredTransaction.KIND_TERMS_FIELD_NUMBER ->
+                    kindTerms = KindCodec.terms(io.holdfast.wire.log.v1.KindTerms.parseFrom(in.bytes()));
                 default -> in.skip();
             }
         }
         in.leave(outer);
         TransactionSpec terms = new TransactionSpec(gid, mode(mode), createdSequence, createdWallMillis, deadlineMillis,
-                deadlineAtMillis,
-                policy, order, attributes, KindCodec.orImplied(kindTerms, mode(mode), attributes));
+                deadlineAtMillis, policy, order, attributes,
+                kindTerms == null ? KindCodec.implied(mode(mode), attributes) : kindTerms);
         branches.replaceAll(branch -> LegacyKinds.withStep(terms.kindTerms(), branch));
         return new Transaction(terms, state(state), branches, reason, updatedWallMillis, decidedWallMillis,
                 finishedWallMillis, progressAtMillis, failedAttempts, paused, attention, audit, heartbeatAtMillis,
@@ -269,21 +267,7 @@ public final class StoredDecoder {
     }
 
     private CallSummary summary() throws IOException {
-        int outer = in.enter();
-        int attempts = 0;
-        long firstStartWallMillis = 0;
-        int lastTookMillis = 0;
-        for (int field = in.nextField(); field != 0; field = in.nextField()) {
-            switch (field) {
-                case io.holdfast.wire.log.v1.CallSummary.ATTEMPTS_FIELD_NUMBER -> attempts = in.int32();
-                case io.holdfast.wire.log.v1.CallSummary.FIRST_START_WALL_MILLIS_FIELD_NUMBER ->
-                    firstStartWallMillis = in.int64();
-                case io.holdfast.wire.log.v1.CallSummary.LAST_TOOK_MILLIS_FIELD_NUMBER -> lastTookMillis = in.int32();
-                default -> in.skip();
-            }
-        }
-        in.leave(outer);
-        return new CallSummary(attempts, firstStartWallMillis, lastTookMillis);
+        return CommandDecoder.summary(io.holdfast.wire.log.v1.CallSummary.parseFrom(in.bytes()));
     }
 
     private static Transaction.Audit audit(AuditLine from) throws InvalidProtocolBufferException {

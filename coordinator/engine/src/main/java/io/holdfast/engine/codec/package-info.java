@@ -1,4 +1,4 @@
-/** Commands as the log stores them: protobuf messages, described by {@code holdfast/log/v1/entry.proto}. */
+/** Converts the types of the core to and from the protobuf messages of log and store, which {@code coordinator/format} defines. */
 @NullMarked
 package io.holdfast.engine.codec;
 

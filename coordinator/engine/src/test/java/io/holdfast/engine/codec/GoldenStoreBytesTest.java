@@ -22,7 +22,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
@@ -66,15 +65,12 @@ class GoldenStoreBytesTest {
     }
 
     private static byte[] encoded(Object record) {
-        StoredEncoder encoder = new StoredEncoder();
-        encoder.reset(0);
-        switch (record) {
-            case Snapshot.Header header -> encoder.header(header);
-            case Unfinished unfinished -> encoder.unfinished(unfinished);
-            case List<?> chunk -> chunk.forEach(finished -> encoder.finished((Finished) finished));
+        return switch (record) {
+            case Snapshot.Header header -> StoredEncoder.header(header);
+            case Unfinished unfinished -> StoredEncoder.unfinished(unfinished);
+            case List<?> chunk -> StoredEncoder.chunk(chunk.stream().map(Finished.class::cast).toList());
             default -> throw new IllegalArgumentException(record.toString());
-        }
-        return Arrays.copyOf(encoder.bytes(), encoder.size());
+        };
     }
 
     private static Map<String, byte[]> golden() throws IOException {

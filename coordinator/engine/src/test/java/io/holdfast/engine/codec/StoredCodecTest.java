@@ -4,37 +4,35 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.InvalidProtocolBufferException;
-import com.google.protobuf.Message;
 import com.google.protobuf.UnknownFieldSet;
+import io.holdfast.core.Branch;
 import io.holdfast.core.Finished;
 import io.holdfast.core.Snapshot;
 import io.holdfast.core.Unfinished;
-import io.holdfast.wire.store.v1.CutHeader;
-import io.holdfast.wire.store.v1.FinishedChunk;
 import io.holdfast.wire.store.v1.UnfinishedTransaction;
-import java.util.ArrayList;
-import java.util.Arrays;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** What the encoder writes by hand is what protobuf would write, and comes back as it was. */
 class StoredCodecTest {
 
     private static final int RUNS = 500;
+    /** The store puts a checksum in front of each message. */
+    private static final int OFFSET = 4;
 
-    private final StoredEncoder encoder = new StoredEncoder();
     private final StoredDecoder decoder = new StoredDecoder();
 
     @Test
     void unfinishedComeBackAsTheyWere() throws InvalidProtocolBufferException {
         for (long seed = 1; seed <= RUNS; seed++) {
             Unfinished unfinished = new RandomTransactions(new Random(seed)).unfinished();
-            encoder.reset(3);
-            encoder.unfinished(unfinished);
-            assertThat(decoder.unfinished(encoder.bytes(), 3, encoder.size() - 3)).as("seed=%s", seed)
+
+            byte[] bytes = StoredEncoder.unfinished(unfinished);
+
+            assertThat(decoder.unfinished(shifted(bytes), OFFSET, bytes.length)).as("seed=%s", seed)
                     .isEqualTo(unfinished);
-            assertSameBytes(UnfinishedTransaction.parseFrom(message(3)), message(3));
         }
     }
 
@@ -42,18 +40,15 @@ class StoredCodecTest {
     void chunksComeBackAsTheyWere() throws InvalidProtocolBufferException {
         for (long seed = 1; seed <= RUNS / 4; seed++) {
             RandomTransactions random = new RandomTransactions(new Random(seed));
-            List<Finished> chunk = new ArrayList<>();
-            encoder.reset(0);
-            for (int i = 0; i < seed % 7; i++) {
-                chunk.add(random.finished());
-                encoder.finished(chunk.getLast());
-            }
-            assertThat(decoder.chunk(encoder.bytes(), 0, encoder.size())).as("seed=%s", seed).isEqualTo(chunk);
+            List<Finished> chunk = Stream.generate(random::finished).limit(seed % 7).toList();
+
+            byte[] bytes = StoredEncoder.chunk(chunk);
+
+            assertThat(decoder.chunk(shifted(bytes), OFFSET, bytes.length)).as("seed=%s", seed).isEqualTo(chunk);
             for (int i = 0; i < chunk.size(); i++) {
-                assertThat(decoder.inChunk(encoder.bytes(), 0, encoder.size(), i)).isEqualTo(chunk.get(i));
+                assertThat(decoder.inChunk(shifted(bytes), OFFSET, bytes.length, i)).isEqualTo(chunk.get(i));
             }
-            assertThat(decoder.inChunk(encoder.bytes(), 0, encoder.size(), chunk.size())).isNull();
-            assertSameBytes(FinishedChunk.parseFrom(message(0)), message(0));
+            assertThat(decoder.inChunk(shifted(bytes), OFFSET, bytes.length, chunk.size())).isNull();
         }
     }
 
@@ -61,46 +56,50 @@ class StoredCodecTest {
     void headersComeBackAsTheyWere() throws InvalidProtocolBufferException {
         for (long seed = 1; seed <= RUNS; seed++) {
             Snapshot.Header header = new RandomTransactions(new Random(seed)).header();
-            encoder.reset(5);
-            encoder.header(header);
-            assertThat(decoder.header(encoder.bytes(), 5, encoder.size() - 5)).as("seed=%s", seed)
-                    .isEqualTo(header);
-            assertSameBytes(CutHeader.parseFrom(message(5)), message(5));
+
+            byte[] bytes = StoredEncoder.header(header);
+
+            assertThat(decoder.header(shifted(bytes), OFFSET, bytes.length)).as("seed=%s", seed).isEqualTo(header);
         }
     }
 
     @Test
     void fieldsOfNewerBuildsArePassedOver() throws InvalidProtocolBufferException {
         Unfinished unfinished = new RandomTransactions(new Random(1)).unfinished();
-        encoder.reset(0);
-        encoder.unfinished(unfinished);
         UnknownFieldSet more = UnknownFieldSet.newBuilder()
                 .addField(99, UnknownFieldSet.Field.newBuilder().addVarint(7).build()).build();
-        UnfinishedTransaction from = UnfinishedTransaction.parseFrom(message(0));
+        UnfinishedTransaction from = UnfinishedTransaction.parseFrom(StoredEncoder.unfinished(unfinished));
         byte[] newer = from.toBuilder().setUnknownFields(more)
                 .setTransaction(from.getTransaction().toBuilder().setUnknownFields(more)).build().toByteArray();
+
         assertThat(decoder.unfinished(newer, 0, newer.length)).isEqualTo(unfinished);
     }
 
     @Test
-    void everyShorterMessageIsRefused() throws InvalidProtocolBufferException {
-        Unfinished unfinished = new RandomTransactions(new Random(3)).unfinished();
-        encoder.reset(0);
-        encoder.unfinished(unfinished);
-        for (int size = 0; size < encoder.size(); size++) {
-            int snapshot = size;
-            assertThatThrownBy(() -> decoder.unfinished(encoder.bytes(), 0, snapshot)).as("of %s bytes", size)
+    void everyShorterMessageIsRefused() {
+        byte[] bytes = StoredEncoder.unfinished(new RandomTransactions(new Random(3)).unfinished());
+
+        for (int size = 0; size < bytes.length; size++) {
+            int length = size;
+            assertThatThrownBy(() -> decoder.unfinished(bytes, 0, length)).as("of %s bytes", size)
                     .isInstanceOf(InvalidProtocolBufferException.class);
         }
     }
 
-    private byte[] message(int from) {
-        return Arrays.copyOfRange(encoder.bytes(), from, encoder.size());
+    @Test
+    void equalAddressesShareOneString() throws InvalidProtocolBufferException {
+        UnfinishedTransaction.Builder row = UnfinishedTransaction
+                .parseFrom(StoredEncoder.unfinished(new RandomTransactions(new Random(1)).unfinished())).toBuilder();
+        row.getTransactionBuilder().clearBranches().addBranchesBuilder().setBranchId("01").setForwardUrl("http://a/b");
+        byte[] bytes = row.build().toByteArray();
+
+        Branch first = decoder.unfinished(bytes, 0, bytes.length).transaction().branches().getFirst();
+        Branch second = decoder.unfinished(bytes, 0, bytes.length).transaction().branches().getFirst();
+
+        assertThat(second.forwardUrl()).isSameAs(first.forwardUrl());
     }
 
-    /** Protobuf writes what it has read: the same bytes mean that no field was unknown, out of order or longer than need be. */
-    private static void assertSameBytes(Message parsed, byte[] written) {
-        assertThat(parsed.getUnknownFields().asMap()).isEmpty();
-        assertThat(parsed.toByteArray()).isEqualTo(written);
+    private static byte[] shifted(byte[] message) {
+        return ByteBuffer.allocate(OFFSET + message.length).put(OFFSET, message).array();
     }
 }

@@ -141,10 +141,7 @@ class StoredKindsTest {
     }
 
     private static String encode(Transaction transaction) {
-        StoredEncoder encoder = new StoredEncoder();
-        encoder.reset(0);
-        encoder.unfinished(new Unfinished(transaction, 0));
-        return HexFormat.of().formatHex(encoder.bytes(), 0, encoder.size());
+        return HexFormat.of().formatHex(StoredEncoder.unfinished(new Unfinished(transaction, 0)));
     }
 
     private static Transaction decode(String hex) throws InvalidProtocolBufferException {
