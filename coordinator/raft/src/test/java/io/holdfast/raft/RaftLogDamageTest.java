@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node on Ratis alone, and what becomes of its files. */
-@Tag("extended")
+@Tag("slow")
 class RaftLogDamageTest {
 
     private static final int SEGMENT_BYTES = 64 << 10;
@@ -141,6 +141,7 @@ class RaftLogDamageTest {
     }
 
     @Test
+    @Tag("extended")
     void tornTailIsCutOffAndNothingElse() throws Exception {
         start(0);
         write(3);
@@ -193,6 +194,7 @@ class RaftLogDamageTest {
     }
 
     @Test
+    @Tag("extended")
     void fileThatIsTooShortIsDamage() throws Exception {
         writeAndStop(20);
         Path closed = TornTail.files(settings, "log_0-").getFirst();
@@ -208,6 +210,7 @@ class RaftLogDamageTest {
     }
 
     @Test
+    @Tag("extended")
     void logThatHasLostWhatTheStoreKnowsIsDamage() throws Exception {
         writeAndStop(3);
         assertDamaged(4, "ends with entry 3");
@@ -216,6 +219,7 @@ class RaftLogDamageTest {
     }
 
     @Test
+    @Tag("extended")
     void nodeWithoutItsVoteDoesNotVote() throws Exception {
         writeAndStop(3);
         Path current = Objects.requireNonNull(TornTail.openFile(settings).getParent());
@@ -241,6 +245,7 @@ class RaftLogDamageTest {
     }
 
     @Test
+    @Tag("extended")
     void storeThatIsOlderThanWhatWasReleasedIsDamage() throws Exception {
         start(0);
         write(3);
@@ -254,6 +259,7 @@ class RaftLogDamageTest {
     }
 
     @Test
+    @Tag("extended")
     void releasedLogWithoutItsLastReleasedEntryIsDamage() throws Exception {
         start(0);
         write(20);
@@ -266,6 +272,7 @@ class RaftLogDamageTest {
     }
 
     @Test
+    @Tag("extended")
     void snapshotFileThatIsNotWhatWasWrittenIsDamage() throws Exception {
         writeAndStop(1);
         flipBit(directory.resolve("cut"), Files.size(directory.resolve("cut")) / 2);
@@ -273,6 +280,7 @@ class RaftLogDamageTest {
     }
 
     @Test
+    @Tag("extended")
     void logOfAnotherNodeIsNotTaken() throws Exception {
         writeAndStop(1);
         settings = settings("two");
@@ -280,6 +288,7 @@ class RaftLogDamageTest {
     }
 
     @Test
+    @Tag("extended")
     void directoryBelongsToOneLog() throws Exception {
         start(0);
         RaftLog second = new RaftLog(settings, (leader, firstIndex) -> {
@@ -290,6 +299,7 @@ class RaftLogDamageTest {
     }
 
     @Test
+    @Tag("extended")
     void releasedFilesAreDeletedAndRoomComesBack() throws Exception {
         start(0);
         write(1);
@@ -314,6 +324,7 @@ class RaftLogDamageTest {
     }
 
     @Test
+    @Tag("extended")
     void logThatCannotWriteEndsTheNode() throws Exception {
         start(0);
         write(1);
@@ -326,6 +337,7 @@ class RaftLogDamageTest {
     }
 
     @Test
+    @Tag("extended")
     void portInUseIsSaid() throws Exception {
         start(0);
         RaftSettings other = new RaftSettings("two",

@@ -40,11 +40,6 @@ public record GidFigures(List<Level> levels, long filteredOut, long truePositive
         levels = List.copyOf(levels);
     }
 
-    /** The share of files that look-ups read without need; NaN if there were none. */
-    public double falsePositiveRate() {
-        return (double) falsePositives / (falsePositives + filteredOut);
-    }
-
     static GidFigures of(Database db, StoreErrors errors) throws StorageException {
         try {
             Map<String, TableProperties> properties = new HashMap<>();

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Whatever happens to a file: the store either answers as before, or says that it is damaged, and where. */
-@Tag("extended")
+@Tag("slow")
 class RocksStoreDamageTest {
 
     private static final long SEED = 20_261_122;
@@ -76,6 +76,7 @@ class RocksStoreDamageTest {
     }
 
     @Test
+    @Tag("extended")
     void shortenedFileIsFoundOrHarmless() throws IOException {
         SplittableRandom random = new SplittableRandom(SEED);
         for (Path file : Directories.filesOf(good)) {
@@ -88,6 +89,7 @@ class RocksStoreDamageTest {
 
     /** A scan from within a chunk looks for one before its position, which lies in another file if the files lie below each other. */
     @Test
+    @Tag("extended")
     void chunkThatCannotBeReadIsNotSkippedByAScanFromWithinIt() throws StorageException, IOException {
         Path many = scratch.resolve("many");
         int snapshots = 12;
@@ -133,6 +135,7 @@ class RocksStoreDamageTest {
 
     /** Where RocksDB keeps what it says about a table, and does not always say which table it could not read. */
     @Test
+    @Tag("extended")
     void flippedBitAtTheEndOfATableNamesTheTable() throws IOException {
         Path table = Directories.filesOf(good).stream().filter(file -> kindOf(file).equals("sst")).toList().getFirst();
         int size = (int) Files.size(table);
@@ -148,6 +151,7 @@ class RocksStoreDamageTest {
     }
 
     @Test
+    @Tag("extended")
     void manifestThatEndsEarlierAtAnyByteIsFound() throws IOException {
         Path manifest = Directories.filesOf(good).stream().filter(file -> kindOf(file).equals("MANIFEST")).toList()
                 .getLast();
@@ -160,6 +164,7 @@ class RocksStoreDamageTest {
     }
 
     @Test
+    @Tag("extended")
     void missingFileIsFound() throws IOException {
         for (Path file : Directories.filesOf(good)) {
             boolean isFound = check(file, "deleted", bytes -> null);
@@ -169,6 +174,7 @@ class RocksStoreDamageTest {
     }
 
     @Test
+    @Tag("extended")
     void lostDatabaseIsNoNewStore() throws IOException {
         Path copy = copy();
         Directories.delete(copy.resolve("rocksdb"));
@@ -176,6 +182,7 @@ class RocksStoreDamageTest {
     }
 
     @Test
+    @Tag("extended")
     void databaseOfAnotherStoreIsRefused() throws StorageException, IOException {
         Path other = scratch.resolve("other");
         try (RocksStore store = store(other)) {
@@ -187,6 +194,7 @@ class RocksStoreDamageTest {
     }
 
     @Test
+    @Tag("extended")
     void databaseThatWentBackIsRefused() throws StorageException, IOException {
         Path before = copy();
         try (RocksStore store = store(good)) {
@@ -199,6 +207,7 @@ class RocksStoreDamageTest {
     }
 
     @Test
+    @Tag("extended")
     void foreignDirectoryIsNoNewStore() throws IOException {
         Path foreign = Files.createDirectory(scratch.resolve("foreign"));
         Files.writeString(foreign.resolve("notes.txt"), "mine");
@@ -207,6 +216,7 @@ class RocksStoreDamageTest {
     }
 
     @Test
+    @Tag("extended")
     void newerFormatIsRefused() throws IOException {
         Path copy = copy();
         Files.writeString(copy.resolve("STORE"), "holdfast-store format=2 something else\n");
@@ -214,6 +224,7 @@ class RocksStoreDamageTest {
     }
 
     @Test
+    @Tag("extended")
     void creationThatWasInterruptedBeginsAnew() throws StorageException, IOException {
         Path directory = Files.createDirectory(scratch.resolve("interrupted"));
         new StoreFile(1, StoreFile.CREATING).write(directory);

@@ -181,7 +181,8 @@ class RocksStoreTest {
             assertThat(figures.levels().stream().mapToLong(GidFigures.Level::gids).sum())
                     .isEqualTo(Samples.FINISHED);
             assertThat(figures.truePositives()).isEqualTo(Samples.FINISHED);
-            assertThat(figures.falsePositiveRate()).isBetween(0.0, 0.1);
+            assertThat((double) figures.falsePositives() / (figures.falsePositives() + figures.filteredOut()))
+                    .as("false positive rate").isBetween(0.0, 0.1);
         }
     }
 
