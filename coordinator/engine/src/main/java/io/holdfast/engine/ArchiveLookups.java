@@ -3,8 +3,10 @@ package io.holdfast.engine;
 import io.holdfast.api.ErrorCode;
 import io.holdfast.core.ArchiveAnswers;
 import io.holdfast.core.Command;
+import io.holdfast.core.Finished;
 import io.holdfast.core.Reply;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /** Answers commands about finished transactions that have left the core, from the archive. Thread-safe. */
 final class ArchiveLookups {
@@ -45,13 +47,8 @@ final class ArchiveLookups {
      * either.
      */
     void unknown(Command command, Reply otherwise, CompletableFuture<Reply> reply) {
-        var unused = store.find(gidOf(command)).whenComplete((found, error) -> {
-            if (error != null) {
-                reply.completeExceptionally(error);
-            } else {
-                reply.complete(found == null ? otherwise : ArchiveAnswers.to(command, found.transaction()));
-            }
-        });
+        Futures.<@Nullable Finished, Reply>relay(store.find(gidOf(command)), reply,
+                found -> found == null ? otherwise : ArchiveAnswers.to(command, found.transaction()));
     }
 
     private static String gidOf(Command command) {

@@ -3,6 +3,8 @@ package io.holdfast.engine;
 import io.holdfast.api.ErrorCode;
 import io.holdfast.core.Command;
 import io.holdfast.core.Core;
+import io.holdfast.core.Finished;
+import io.holdfast.core.Healing;
 import io.holdfast.core.Limits;
 import io.holdfast.core.Outcome;
 import io.holdfast.core.Reply;
@@ -50,6 +52,7 @@ final class CoreAgent implements Agent {
     /** Bytes of the entries that are in no snapshot yet. */
     private long bytesSinceSnapshot;
     private long sequenceOfSnapshot;
+    private Healing healedByReplay = Healing.NONE;
     /** Whether any transaction has left the core. Before that the archive is not searched. */
     private volatile boolean someHaveLeft;
     private volatile int activeVersion;
@@ -89,10 +92,21 @@ final class CoreAgent implements Agent {
     /** Continues from the recovered state. Called before the first poll. */
     void start(Core recovered, long replayedBytes) {
         core = recovered;
+        healedByReplay = recovered.healing();
         bytesSinceSnapshot = replayedBytes;
         sequenceOfSnapshot = recovered.sequence();
         someHaveLeft = core.evictedThrough() > 0;
         activeVersion = core.activeVersion();
+    }
+
+    /** Only for queries and tasks, which run on the agent's thread. */
+    Core core() {
+        return core;
+    }
+
+    /** What timers have done since the recovery. Called by queries. */
+    Healing healingSinceStart() {
+        return core.healing().since(healedByReplay);
     }
 
     /** Whether some finished transactions may exist only in the archive. Thread-safe. */
@@ -127,13 +141,8 @@ final class CoreAgent implements Agent {
     void watch(String gid, CompletableFuture<@Nullable Transaction> watcher) {
         Transaction now = core.find(gid);
         if (now == null && someHaveLeft) {
-            var unused = store.find(gid).whenComplete((found, error) -> {
-                if (error != null) {
-                    watcher.completeExceptionally(error);
-                } else {
-                    watcher.complete(found == null ? null : found.transaction());
-                }
-            });
+            Futures.<@Nullable Finished, @Nullable Transaction>relay(store.find(gid), watcher,
+                    found -> found == null ? null : found.transaction());
         } else if (now == null || now.state().isFinished()) {
             watcher.complete(now);
         } else {
@@ -179,13 +188,8 @@ final class CoreAgent implements Agent {
     void follow(String gid, Consumer<Transaction> watcher, CompletableFuture<Coordinator.@Nullable Watch> started) {
         Transaction now = core.find(gid);
         if (now == null && someHaveLeft) {
-            var unused = store.find(gid).whenComplete((found, error) -> {
-                if (error != null) {
-                    started.completeExceptionally(error);
-                } else {
-                    started.complete(found == null ? null : Followers.toldAlready(found.transaction(), watcher));
-                }
-            });
+            Futures.<@Nullable Finished, Coordinator.@Nullable Watch>relay(store.find(gid), started,
+                    found -> found == null ? null : Followers.toldAlready(found.transaction(), watcher));
         } else if (now == null) {
             started.complete(null);
         } else if (now.state().isFinished()) {

@@ -1,11 +1,8 @@
 package io.holdfast.engine;
 
 import io.holdfast.api.Operation;
-import io.holdfast.api.State;
 import io.holdfast.core.Command;
 import io.holdfast.core.Core;
-import io.holdfast.core.Finished;
-import io.holdfast.core.Healing;
 import io.holdfast.core.LockSummary;
 import io.holdfast.core.Outcome.StoredPayload;
 import io.holdfast.core.Payload;
@@ -13,12 +10,11 @@ import io.holdfast.core.Reply;
 import io.holdfast.core.Snapshot;
 import io.holdfast.core.StoredValue;
 import io.holdfast.core.Transaction;
-import io.holdfast.core.Unfinished;
 import io.holdfast.core.lock.LockHolder;
 import io.holdfast.core.lock.RowLocks;
 import io.holdfast.engine.dispatch.Dispatcher;
+import io.holdfast.engine.dispatch.Outbox;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
@@ -57,12 +53,12 @@ public final class Engine implements Coordinator, CallHistory, AutoCloseable {
     private final StoreAgent storeAgent;
     private final ArchiveLookups lookups;
     private final EarlierRules earlierRules;
-    private final Queries queries;
-    private final UnfinishedIndex unfinished = new UnfinishedIndex();
+    private final QueryRunner runner;
+    private final TransactionQueries transactions;
+    private final FigureCollector figures;
     private final Consumer<StorageException> onFailure;
     private Core core = new Core();
     private long replayedBytes;
-    private Healing healedByReplay = Healing.NONE;
     private long storeRecoveryNanos;
     private boolean recovering;
     private @Nullable StorageException failedToRecover;
@@ -107,50 +103,14 @@ public final class Engine implements Coordinator, CallHistory, AutoCloseable {
             }
         });
         this.logAgent = new LogAgent(log, clock, options, coreWakeup, storeAgent::isTight, this::fail);
-        this.dispatcher = new Dispatcher(participants, new Dispatcher.Outbox() {
-            @Override
-            public void propose(Command command) {
-                logAgent.propose(command);
-            }
-
-            @Override
-            public void proposeSoon(Command command) {
-                logAgent.proposeSoon(command);
-            }
-
-            @Override
-            public void resolve(Transaction prepared, Command.Resolve decision) {
-                logAgent.propose(earlierRules.forActiveRules(decision, prepared));
-            }
-
-            @Override
-            public int activeVersion() {
-                return Engine.this.activeVersion();
-            }
-
-            @Override
-            public long logicalNowMillis() {
-                return logAgent.logicalNowMillis();
-            }
-
-            @Override
-            public void ended(Object ticket, Participants.Result result) {
-                Engine.this.ended(ticket, result);
-            }
-
-            @Override
-            public Payload body(Transaction transaction, int branchIndex, Operation operation)
-                    throws StorageException {
-                return bodies.forCall(transaction, branchIndex, operation);
-            }
-        }, clock, random, options.dispatch());
+        this.dispatcher = new Dispatcher(participants, new DispatcherOutbox(), clock, random, options.dispatch());
         this.dispatch = new DispatchAgent(dispatcher);
         participants.whenThereIsRoom(dispatch.wakeup()::signal);
         participants
                 .whenReachable((address, partition) -> dispatch.tell(() -> dispatcher.reachable(address, partition)));
         this.lookups = new ArchiveLookups(storeAgent, logAgent);
         this.earlierRules = new EarlierRules(this, lookups, this::logged);
-        this.queries = new Queries(options.maxWaiting(), log, coreWakeup);
+        Queries queries = new Queries(options.maxWaiting(), log, coreWakeup);
         this.coreAgent = new CoreAgent(bodies, coreWakeup, queries, logAgent, dispatch, storeAgent, lookups, options,
                 new SplittableRandom(random.nextLong()), new CoreAgent.Duties() {
                     @Override
@@ -158,18 +118,19 @@ public final class Engine implements Coordinator, CallHistory, AutoCloseable {
                         gids = new GidIssuer(clock, salt, logAgent::appliedSequence);
                         long inherited = core.sequence();
                         dispatch.tell(() -> dispatcher.recorder().inheritedThrough(inherited));
-                        onDuty(true);
+                        setServing(true);
                     }
 
                     @Override
                     public void end() {
-                        onDuty(false);
+                        setServing(false);
                     }
                 });
-    }
-
-    private void ended(Object ticket, Participants.Result result) {
-        dispatch.tell(() -> dispatcher.ended(ticket, result));
+        this.runner = new QueryRunner(queries, logAgent, coreAgent, this::hasFailed);
+        this.transactions = new TransactionQueries(runner, logAgent, coreAgent, dispatch, dispatcher, storeAgent,
+                bodies);
+        this.figures = new FigureCollector(runner, logAgent, coreAgent, dispatch, dispatcher, storeAgent, clock,
+                options);
     }
 
     /**
@@ -198,7 +159,6 @@ public final class Engine implements Coordinator, CallHistory, AutoCloseable {
             }
         });
         replay.end(last);
-        healedByReplay = core.healing();
         storeAgent.start(keptBySnapshot, core.finishedOrdinals());
         coreAgent.start(core, replayedBytes);
         logAgent.start(core.sequence(), core.nowMillis());
@@ -254,7 +214,7 @@ public final class Engine implements Coordinator, CallHistory, AutoCloseable {
         }
     }
 
-    private void onDuty(boolean on) {
+    private void setServing(boolean on) {
         serving = on;
         watcher.accept(on);
     }
@@ -333,162 +293,38 @@ public final class Engine implements Coordinator, CallHistory, AutoCloseable {
 
     @Override
     public CompletableFuture<@Nullable TransactionView> find(String gid) {
-        CompletableFuture<@Nullable TransactionView> found = new CompletableFuture<>();
-        ask(found, () -> {
-            Transaction transaction = core.find(gid);
-            long ordinal = core.ordinal(gid);
-            if (transaction == null) {
-                findInArchive(gid, found);
-            } else if (!transaction.state().isFinished()) {
-                dispatch.ask(found, () -> view(transaction, ordinal, found));
-            } else if (PayloadsAtEnd.areKept(transaction)) {
-                lookIntoArchive(gid, found);
-            } else {
-                found.complete(TransactionView.ofFinished(new Finished(transaction, ordinal, 0, 0),
-                        logAgent.logicalNowMillis()));
-            }
-        });
-        return found;
+        return transactions.find(gid);
     }
 
     @Override
     public CompletableFuture<@Nullable Transaction> peek(String gid) {
         CompletableFuture<@Nullable Transaction> found = new CompletableFuture<>();
-        run(found, () -> found.complete(core.find(gid)));
+        runner.run(found, () -> found.complete(core.find(gid)));
         return found;
-    }
-
-    private void view(Transaction transaction, long ordinal, CompletableFuture<@Nullable TransactionView> found) {
-        List<PendingCall> calls = dispatcher.pending(transaction.gid());
-        try {
-            found.complete(new TransactionView(transaction, calls, bodies.payloads(transaction),
-                    logAgent.logicalNowMillis(), "", ordinal));
-        } catch (StorageException e) {
-            ask(found, () -> withoutBodies(transaction, ordinal, calls, e, found));
-        }
-    }
-
-    /** Payloads are dropped when a transaction finishes, which may just have happened. Otherwise they must exist. */
-    private void withoutBodies(Transaction transaction, long ordinal, List<PendingCall> calls, StorageException why,
-            CompletableFuture<@Nullable TransactionView> found) {
-        Transaction now = core.find(transaction.gid());
-        boolean isOpen = now != null && !now.state().isFinished();
-        if (!isOpen && transaction.isPrepared()) {
-            // A workflow that appears unfinished would be resumed with empty step results.
-            lookIntoArchive(transaction.gid(), found);
-            return;
-        }
-        found.complete(new TransactionView(transaction, calls, TransactionView.noBodies(transaction),
-                logAgent.logicalNowMillis(), isOpen ? "the store cannot be read: " + why.getMessage() : "", ordinal));
-    }
-
-    private void findInArchive(String gid, CompletableFuture<@Nullable TransactionView> found) {
-        if (coreAgent.someHaveLeft()) {
-            lookIntoArchive(gid, found);
-        } else {
-            found.complete(null);
-        }
-    }
-
-    private void lookIntoArchive(String gid, CompletableFuture<@Nullable TransactionView> found) {
-        var unused = storeAgent.find(gid).whenComplete((finished, error) -> {
-            if (error != null) {
-                found.completeExceptionally(error);
-            } else {
-                found.complete(finished == null
-                        ? null
-                        : TransactionView.ofFinished(finished, logAgent.logicalNowMillis()));
-            }
-        });
     }
 
     @Override
     public CompletableFuture<Page> list(ListQuery query) {
-        CompletableFuture<Page> found = new CompletableFuture<>();
-        Listing listing = new Listing(query);
-        ask(found, () -> {
-            if (!listing.hasValidCursor(core)) {
-                found.completeExceptionally(new InvalidCursor(query.cursor()));
-            } else if (!query.businessKey().isEmpty()) {
-                listByKey(listing, found);
-            } else if (listing.isInArchive()) {
-                listArchive(listing, core.finishedOrdinals() - core.finishedKept(), found);
-            } else {
-                completeWithCalls(listing.of(core, unfinished), found);
-            }
-        });
-        return found;
-    }
-
-    /** Only the dispatcher knows the owed calls. */
-    private void completeWithCalls(Page page, CompletableFuture<Page> found) {
-        List<Transaction> transactions = page.transactions();
-        if (transactions.stream().allMatch(Engine::owesNothing)) {
-            found.complete(page);
-        } else {
-            dispatch.ask(found, () -> found.complete(new Page(transactions, page.nextCursor(),
-                    transactions.stream().map(transaction -> dispatcher.pending(transaction.gid())).toList(),
-                    page.ordinals(), page.scan())));
-        }
-    }
-
-    private static boolean owesNothing(Transaction transaction) {
-        return transaction.state() == State.TRYING && !transaction.isPrepared() || transaction.state().isFinished();
-    }
-
-    /** At most one transaction has the key. */
-    private void listByKey(Listing listing, CompletableFuture<Page> found) {
-        Transaction here = core.findByBusinessKey(listing.businessKey());
-        if (here != null || !coreAgent.someHaveLeft()) {
-            completeWithCalls(listing.ofKey(here, here == null ? 0 : core.ordinal(here.gid())), found);
-            return;
-        }
-        var unused = storeAgent.ask(from -> from.findByBusinessKey(listing.businessKey()))
-                .whenComplete((finished, error) -> {
-                    if (error != null) {
-                        found.completeExceptionally(error);
-                    } else {
-                        found.complete(finished == null
-                                ? listing.ofKey(null, 0)
-                                : listing.ofKey(finished.transaction(), finished.ordinal()));
-                    }
-                });
-    }
-
-    private void listArchive(Listing listing, long before, CompletableFuture<Page> found) {
-        var unused = storeAgent.ask(from -> listing.of(from, before)).whenComplete((page, error) -> {
-            if (error != null) {
-                found.completeExceptionally(error);
-            } else {
-                found.complete(page);
-            }
-        });
+        return transactions.list(query);
     }
 
     @Override
     public CompletableFuture<@Nullable Watch> watch(String gid, Consumer<Transaction> watcher) {
         CompletableFuture<@Nullable Watch> started = new CompletableFuture<>();
-        ask(started, () -> coreAgent.follow(gid, watcher, started));
+        runner.ask(started, () -> coreAgent.follow(gid, watcher, started));
         return started;
     }
 
     @Override
     public CompletableFuture<ChangeFeed> openFeed(String gidPrefix) {
         CompletableFuture<ChangeFeed> opened = new CompletableFuture<>();
-        ask(opened, () -> coreAgent.openFeed(gidPrefix, opened));
+        runner.ask(opened, () -> coreAgent.openFeed(gidPrefix, opened));
         return opened;
     }
 
     @Override
     public CompletableFuture<AuditPage> audit(AuditQuery query) {
-        CompletableFuture<CompletableFuture<AuditPage>> asked = new CompletableFuture<>();
-        ask(asked, () -> {
-            List<Unfinished> audited = new ArrayList<>();
-            unfinished.visit(core, 0, false, (ordinal, transaction) -> transaction.audit().isEmpty()
-                    || audited.add(new Unfinished(transaction, ordinal)));
-            asked.complete(storeAgent.audit(query, audited));
-        });
-        return asked.thenCompose(page -> page);
+        return transactions.audit(query);
     }
 
     @Override
@@ -498,34 +334,24 @@ public final class Engine implements Coordinator, CallHistory, AutoCloseable {
 
     @Override
     public CompletableFuture<List<LockHolder>> lockHolders(String gid, RowLocks rows) {
-        CompletableFuture<List<LockHolder>> found = new CompletableFuture<>();
-        ask(found, () -> found.complete(core.lockHolders(gid, rows)));
-        return found;
+        return runner.read(state -> state.lockHolders(gid, rows));
     }
 
     @Override
     public CompletableFuture<LockSummary> locks(int most) {
-        CompletableFuture<LockSummary> found = new CompletableFuture<>();
-        ask(found, () -> found.complete(core.locks(most)));
-        return found;
+        return runner.read(state -> state.locks(most));
     }
 
     @Override
     public CompletableFuture<List<StoredValue>> values(String namespace, String firstKey, int most) {
-        CompletableFuture<List<StoredValue>> found = new CompletableFuture<>();
-        ask(found, () -> found.complete(core.values(namespace, firstKey, most)));
-        return found;
+        return runner.read(state -> state.values(namespace, firstKey, most));
     }
 
     @Override
     public CompletableFuture<@Nullable Transaction> whenFinished(String gid) {
         CompletableFuture<@Nullable Transaction> finished = new CompletableFuture<>();
-        ask(finished, () -> coreAgent.watch(gid, finished));
-        var unused = finished.whenComplete((transaction, error) -> {
-            if (error != null) {
-                coreAgent.run(() -> coreAgent.unwatch(gid, finished));
-            }
-        });
+        runner.ask(finished, () -> coreAgent.watch(gid, finished));
+        unwatchOnError(gid, finished);
         return finished;
     }
 
@@ -533,13 +359,18 @@ public final class Engine implements Coordinator, CallHistory, AutoCloseable {
     public CompletableFuture<@Nullable Transaction> whenDelivered(Transaction decided) {
         CompletableFuture<@Nullable Transaction> delivered = new CompletableFuture<>();
         dispatch.tell(() -> dispatcher.awaitConfirms(decided, () -> delivered.complete(decided)));
-        run(delivered, () -> coreAgent.watch(decided.gid(), delivered));
-        var unused = delivered.whenComplete((transaction, error) -> {
+        runner.run(delivered, () -> coreAgent.watch(decided.gid(), delivered));
+        unwatchOnError(decided.gid(), delivered);
+        return delivered;
+    }
+
+    /** A caller that gives up, for example after a timeout, must not leave its watcher behind. */
+    private void unwatchOnError(String gid, CompletableFuture<@Nullable Transaction> watcher) {
+        var unused = watcher.whenComplete((transaction, error) -> {
             if (error != null) {
-                coreAgent.run(() -> coreAgent.unwatch(decided.gid(), delivered));
+                coreAgent.run(() -> coreAgent.unwatch(gid, watcher));
             }
         });
-        return delivered;
     }
 
     /**
@@ -555,39 +386,9 @@ public final class Engine implements Coordinator, CallHistory, AutoCloseable {
             asked.refuse("the disk has less than " + options.snapshots().minFreeBytes()
                     + " bytes left, which are reserved for accepted transactions");
         } else {
-            run(asked.done(), () -> coreAgent.snapshotFor(asked));
+            runner.run(asked.done(), () -> coreAgent.snapshotFor(asked));
         }
         return asked.done();
-    }
-
-    /** Queries the state. A node that is deposed meanwhile does not answer. */
-    private void ask(CompletableFuture<?> answer, Runnable query) {
-        // A caller that was told of a delivery must not read an earlier state.
-        logAgent.afterDeferred(() -> settle(answer, queries.offer(unlessFailed(answer, query), answer)));
-    }
-
-    /** Runs a task on the thread of the core agent. */
-    private void run(CompletableFuture<?> answer, Runnable task) {
-        settle(answer, coreAgent.run(unlessFailed(answer, task)));
-    }
-
-    private Runnable unlessFailed(CompletableFuture<?> answer, Runnable action) {
-        return () -> {
-            if (failed) {
-                answer.completeExceptionally(new EngineUnavailable("the engine has stopped"));
-            } else {
-                action.run();
-            }
-        };
-    }
-
-    private void settle(CompletableFuture<?> answer, boolean taken) {
-        if (!taken) {
-            answer.completeExceptionally(new Overloaded("too many queries are waiting: try again later"));
-        } else if (failed) {
-            // The agent may have emptied its queue for the last time before the query was added.
-            answer.completeExceptionally(new EngineUnavailable("the engine has stopped"));
-        }
     }
 
     /** Starts no more calls to participants; those under way may end. Thread-safe. */
@@ -597,19 +398,7 @@ public final class Engine implements Coordinator, CallHistory, AutoCloseable {
 
     /** Approximate figures for health checks and metrics, taken on the agents' threads. */
     public CompletableFuture<EngineFigures> figures() {
-        CompletableFuture<EngineFigures> figures = new CompletableFuture<>();
-        run(figures, () -> {
-            EngineFigures.Transactions transactions = transactions();
-            EngineFigures.Storage storage = storage();
-            Healing healing = core.healing().since(healedByReplay);
-            dispatch.ask(figures, () -> figures.complete(new EngineFigures(transactions, storage,
-                    new EngineFigures.Calls(dispatcher.inFlight(), dispatcher.waitingForRoom(),
-                            dispatcher.transactionsOwed(),
-                            dispatcher.openTargets(), dispatcher.callsStarted(), dispatcher.callsFailed(),
-                            dispatcher.unreachable(), dispatcher.branchBacklog()),
-                    healing)));
-        });
-        return figures;
+        return figures.collect();
     }
 
     @Override
@@ -624,25 +413,8 @@ public final class Engine implements Coordinator, CallHistory, AutoCloseable {
 
     private <T> CompletableFuture<T> askDispatcher(Supplier<T> query) {
         CompletableFuture<T> result = new CompletableFuture<>();
-        ask(result, () -> dispatch.ask(result, () -> result.complete(query.get())));
+        runner.ask(result, () -> dispatch.ask(result, () -> result.complete(query.get())));
         return result;
-    }
-
-    private EngineFigures.Transactions transactions() {
-        long oldest = core.oldestUnfinishedWallMillis();
-        LockSummary locks = core.locks(0);
-        return new EngineFigures.Transactions(core.unfinished(), core.limits().maxUnfinished(), core.needAttention(),
-                core.paused(), core.held(), oldest == 0 ? 0 : Math.max(0, clock.wallMillis() - oldest),
-                core.finishedKept(),
-                core.liveBytes(), core.limits().maxLiveBytes(), core.createdOrdinals(), locks.lockedRows(),
-                locks.waitingRequests());
-    }
-
-    private EngineFigures.Storage storage() {
-        return new EngineFigures.Storage(core.sequence(), logAgent.waiting(), logAgent.logFreeBytes(),
-                logAgent.logReservedBytes(), coreAgent.bytesSinceSnapshot(), storeAgent.freeBytes(),
-                options.snapshots().minFreeBytes(), storeAgent.snapshots(), storeAgent.expired(),
-                storeAgent.expiryAgeMillis(), core.bootNumber() / Replay.BOOTS_SKIPPED);
     }
 
     /** The core, for the simulator and tests, which poll the agents on their own thread. */
@@ -678,15 +450,50 @@ public final class Engine implements Coordinator, CallHistory, AutoCloseable {
     /** Saves a snapshot, so that the next start has nothing to replay. */
     private void lastSnapshot() throws StorageException {
         storeAgent.finish();
-        log.releaseThrough(snapshot());
-    }
-
-    /** Takes a snapshot and stores it, while no thread polls. Returns the entry it was taken after. */
-    private long snapshot() throws StorageException {
         Snapshot snapshot = core.snapshot();
         List<StoredPayload> taken = bodies.of(snapshot.changed());
         store.snapshot(snapshot, taken);
         bodies.parked(taken);
-        return snapshot.header().sequence();
+        log.releaseThrough(snapshot.header().sequence());
+    }
+
+    /** Connects the dispatcher to the log and the payloads. */
+    private final class DispatcherOutbox implements Outbox {
+
+        @Override
+        public void propose(Command command) {
+            logAgent.propose(command);
+        }
+
+        @Override
+        public void proposeSoon(Command command) {
+            logAgent.proposeSoon(command);
+        }
+
+        @Override
+        public void resolve(Transaction prepared, Command.Resolve decision) {
+            logAgent.propose(earlierRules.forActiveRules(decision, prepared));
+        }
+
+        @Override
+        public int activeVersion() {
+            return Engine.this.activeVersion();
+        }
+
+        @Override
+        public long logicalNowMillis() {
+            return logAgent.logicalNowMillis();
+        }
+
+        @Override
+        public void ended(Object ticket, Participants.Result result) {
+            dispatch.tell(() -> dispatcher.ended(ticket, result));
+        }
+
+        @Override
+        public Payload body(Transaction transaction, int branchIndex, Operation operation)
+                throws StorageException {
+            return bodies.forCall(transaction, branchIndex, operation);
+        }
     }
 }

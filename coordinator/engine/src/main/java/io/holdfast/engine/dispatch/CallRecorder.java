@@ -101,7 +101,7 @@ public final class CallRecorder {
         long now = clock.nanos();
         task.tookMillis = Math.clamp((now - task.startedAtNanos) / 1_000_000, 0, Integer.MAX_VALUE);
         Attempt attempt = new Attempt(task.branchId(), task.operation, task.attempts, task.startedWallMillis,
-                task.tookMillis, result, Dispatcher.loggable(error));
+                task.tookMillis, result, ResultHandler.loggable(error));
         // The stored summary describes an immediate success completely, so healthy traffic does not evict the retries of stuck calls.
         boolean isStored = result == AttemptResult.SUCCESS && task.attempts == 1 && task.phase == Task.Phase.IN_FLIGHT
                 && !task.isCallback() && storesSummaries.getAsBoolean();

@@ -14,7 +14,7 @@ final class Task {
 
     /** The state of a task. */
     enum Phase {
-        /** In the {@link Schedule}. */
+        /** Among the {@link DelayedCalls}. */
         SCHEDULED,
         /** In a queue of its target. */
         QUEUED,

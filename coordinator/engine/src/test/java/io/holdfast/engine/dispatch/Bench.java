@@ -125,7 +125,7 @@ final class Bench {
             public String tenant(Transaction transaction) {
                 return partitionsByTenant ? FairShare.NO_TENANT : TenantNames.of(transaction.gid());
             }
-        }, new Dispatcher.Outbox() {
+        }, new Outbox() {
             @Override
             public void propose(Command command) {
                 proposed.add(command);

@@ -24,7 +24,7 @@ class CallLimitTest {
         owe("g", 300);
         bench.run(gapMillis);
         owe("h", 300);
-        assertThat(bench.settle().dispatcher.inFlight()).isEqualTo(limit);
+        assertThat(bench.settle().dispatcher.figures().inFlight()).isEqualTo(limit);
     }
 
     private void owe(String prefix, int calls) {

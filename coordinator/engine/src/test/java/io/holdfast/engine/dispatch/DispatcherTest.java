@@ -47,10 +47,10 @@ class DispatcherTest {
         bench.owe("q:1", "h", CONFIRM);
         bench.run(10_000);
         assertThat(bench.started).isEmpty();
-        assertThat(bench.dispatcher.waitingForRoom()).isEqualTo(2);
+        assertThat(bench.dispatcher.figures().waitingForRoom()).isEqualTo(2);
         assertThat(bench.dispatcher.pending("g")).allMatch(call -> call.waitsForRoom() && !call.inFlight());
         bench.room = 1;
-        assertThat(bench.dispatcher.waitingForRoom()).isZero();
+        assertThat(bench.dispatcher.figures().waitingForRoom()).isZero();
         bench.dispatcher.poll();
         assertThat(bench.started).isNotEmpty();
     }
@@ -62,8 +62,8 @@ class DispatcherTest {
         bench.room = 0;
         bench.started.getFirst().end(new Result.HandedBack());
         assertThat(bench.dispatcher.pending("g")).allMatch(call -> call.attempts() == 0 && !call.inFlight());
-        assertThat(bench.dispatcher.callsFailed()).isZero();
-        assertThat(bench.dispatcher.inFlight()).isZero();
+        assertThat(bench.dispatcher.figures().failed()).isZero();
+        assertThat(bench.dispatcher.figures().inFlight()).isZero();
         bench.room = 1;
         bench.settle();
         assertThat(bench.started).hasSize(2);
@@ -78,7 +78,7 @@ class DispatcherTest {
             bench.owe("p:1", "g" + i, CONFIRM);
         }
         bench.run(30_000);
-        assertThat(bench.dispatcher.openTargets()).isZero();
+        assertThat(bench.dispatcher.figures().openTargets()).isZero();
         assertThat(bench.dispatcher.pending("g1")).allMatch(call -> call.lastError().equals("gone"));
     }
 
@@ -246,7 +246,7 @@ class DispatcherTest {
             }
         }
         narrow.settle();
-        assertThat(narrow.dispatcher.inFlight()).isEqualTo(20);
+        assertThat(narrow.dispatcher.figures().inFlight()).isEqualTo(20);
         assertThat(narrow.inFlight.values()).containsOnly(4);
         narrow.run(10_000);
         assertThat(narrow.mostInFlight.values()).allMatch(most -> most <= 8);
@@ -333,7 +333,7 @@ class DispatcherTest {
             bench.owe("p:1/orders/" + i, "g" + i, CONFIRM);
         }
         bench.settle();
-        assertThat(bench.dispatcher.inFlight()).isLessThanOrEqualTo(128);
+        assertThat(bench.dispatcher.figures().inFlight()).isLessThanOrEqualTo(128);
         bench.host("p:1", 10, OK);
         bench.started.forEach(one -> one.end(OK));
         bench.run(60_000);
@@ -350,7 +350,7 @@ class DispatcherTest {
         }
         bench.settle();
         assertThat(bench.startedOn("dead:1").size()).as("connects before the breaker opens").isLessThanOrEqualTo(64);
-        assertThat(bench.dispatcher.openTargets()).isEqualTo(1);
+        assertThat(bench.dispatcher.figures().openTargets()).isEqualTo(1);
         int before = bench.startedOn("dead:1").size();
         for (int second = 1; second <= 60; second++) {
             bench.owe("good:1", "good" + second, CONFIRM);
@@ -439,7 +439,7 @@ class DispatcherTest {
         int before = bench.started.size();
         bench.run(60_000);
         assertThat(bench.started.size() - before).isBetween(10, 20);
-        assertThat(bench.dispatcher.openTargets()).isEqualTo(1);
+        assertThat(bench.dispatcher.figures().openTargets()).isEqualTo(1);
         bench.host("p:1", 0, OK);
         bench.run(60_000);
         assertThat(bench.proposed(Command.Answered.class)).hasSize(10);
@@ -492,7 +492,7 @@ class DispatcherTest {
         narrow.owe("hung:1", "g", CONFIRM);
         narrow.owe("hung:1", "h", CONFIRM);
         narrow.settle();
-        assertThat(narrow.dispatcher.inFlight()).isEqualTo(2);
+        assertThat(narrow.dispatcher.figures().inFlight()).isEqualTo(2);
         // Bench looks at the idle time whenever nothing more can be started.
         narrow.run(30_000);
         narrow.startedOn("hung:1").forEach(one -> one.end(OK));
@@ -524,7 +524,7 @@ class DispatcherTest {
         bench.run(10_000);
         bench.dispatcher.withdraw(all);
         bench.run(1_000);
-        assertThat(bench.dispatcher.openTargets()).as("its breaker is remembered a little longer").isEqualTo(1);
+        assertThat(bench.dispatcher.figures().openTargets()).as("its breaker is remembered a little longer").isEqualTo(1);
         bench.run(60_000);
         assertThat(bench.dispatcher.idleNanos()).isPositive();
         bench.clock.advanceMillis(60_000);

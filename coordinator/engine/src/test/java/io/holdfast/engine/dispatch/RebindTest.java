@@ -51,7 +51,7 @@ class RebindTest {
         bench.run(120_000);
 
         assertThat(bench.started.stream().skip(1).map(one -> one.call.url())).containsOnly("branch:stock@a/x");
-        assertThat(bench.dispatcher.unreachable()).containsExactly("branch:stock@a");
+        assertThat(bench.dispatcher.figures().unreachable()).containsExactly("branch:stock@a");
     }
 
     @Test

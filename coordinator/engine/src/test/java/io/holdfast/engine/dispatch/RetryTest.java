@@ -69,7 +69,7 @@ class RetryTest {
             assertThat(calls.get(i).atMillis - calls.get(i - 1).atMillis).isEqualTo(2_100);
         }
         assertThat(bench.proposed).hasSize(1);
-        assertThat(bench.dispatcher.callsFailed()).isZero();
+        assertThat(bench.dispatcher.figures().failed()).isZero();
     }
 
     @Test

@@ -49,14 +49,14 @@ class SharedParticipantTest {
         bench.settle().limits = Map.of(STOCK, 4);
         owe(STOCK, "late", 30);
         assertThat(bench.settle().started).hasSize(10);
-        assertThat(bench.dispatcher.branchBacklog()).containsEntry("stock", 30);
+        assertThat(bench.dispatcher.figures().branchBacklog()).containsEntry("stock", 30);
 
         bench.started.subList(0, 7).forEach(call -> call.end(Bench.OK));
-        assertThat(bench.settle().dispatcher.inFlight()).isEqualTo(4);
+        assertThat(bench.settle().dispatcher.figures().inFlight()).isEqualTo(4);
         bench.limits = Map.of(STOCK, 12);
-        assertThat(bench.settle().dispatcher.inFlight()).isEqualTo(12);
+        assertThat(bench.settle().dispatcher.figures().inFlight()).isEqualTo(12);
         bench.limits = Map.of();
-        assertThat(bench.settle().dispatcher.inFlight()).isEqualTo(33);
+        assertThat(bench.settle().dispatcher.figures().inFlight()).isEqualTo(33);
     }
 
     @Test
@@ -73,7 +73,7 @@ class SharedParticipantTest {
 
         assertThat(bench.startedOn(STOCK + "@a")).hasSize(20);
         assertThat(bench.startedOn(STOCK + "@b")).hasSize(20);
-        assertThat(bench.dispatcher.unreachable()).containsExactly(STOCK + "@c");
+        assertThat(bench.dispatcher.figures().unreachable()).containsExactly(STOCK + "@c");
     }
 
     @ParameterizedTest
@@ -100,7 +100,7 @@ class SharedParticipantTest {
         owe("http://" + BANK, "g", 100);
         bench.settle().room = 0;
 
-        assertThat(bench.dispatcher.waitingForRoom()).isZero();
+        assertThat(bench.dispatcher.figures().waitingForRoom()).isZero();
     }
 
     @Test
@@ -112,9 +112,9 @@ class SharedParticipantTest {
         owe(STOCK, "zeta:", 10);
 
         assertThat(bench.settle().proposed(Command.Answered.class)).hasSize(10);
-        assertThat(bench.dispatcher.branchBacklog()).containsEntry("stock", 20);
+        assertThat(bench.dispatcher.figures().branchBacklog()).containsEntry("stock", 20);
         bench.dispatcher.reachable(STOCK, "acme");
-        assertThat(bench.settle().dispatcher.unreachable()).containsExactly("branch:stock (beta)");
+        assertThat(bench.settle().dispatcher.figures().unreachable()).containsExactly("branch:stock (beta)");
         bench.dispatcher.reachable(STOCK, "");
         assertThat(bench.settle().proposed(Command.Answered.class)).hasSize(30);
     }

@@ -17,8 +17,8 @@ class TenantCallsTest {
         for (int host = 0; host < 100; host++) {
             owe("hangs" + host + ":1", "noisy:" + host + "-", 100);
         }
-        assertThat(bench.run(5_000).dispatcher.inFlight()).isEqualTo(DispatchOptions.DEFAULT.maxInFlight() / 2);
-        assertThat(bench.dispatcher.waitingForRoom()).isPositive();
+        assertThat(bench.run(5_000).dispatcher.figures().inFlight()).isEqualTo(DispatchOptions.DEFAULT.maxInFlight() / 2);
+        assertThat(bench.dispatcher.figures().waitingForRoom()).isPositive();
 
         owe("shop:1", "quiet:", 10);
         assertThat(bench.settle().startedOn("shop:1")).hasSize(10);
@@ -49,7 +49,7 @@ class TenantCallsTest {
         for (int tenant = 0; tenant < 2_000; tenant++) {
             owe("shared:1", "t" + tenant + ":", 2);
         }
-        assertThat(bench.run(5_000).dispatcher.inFlight())
+        assertThat(bench.run(5_000).dispatcher.figures().inFlight())
                 .isLessThanOrEqualTo(2 * DispatchOptions.DEFAULT.maxInFlightPerEndpoint() + Target.MAX_ENDPOINTS + 1);
     }
 

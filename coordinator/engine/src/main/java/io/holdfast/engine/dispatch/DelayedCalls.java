@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * The calls whose time has not come: callbacks while the owner can still report its decision, and the branches of delayed messages. Unlike a
  * backoff, this wait does not end when a target becomes reachable again.
  */
-final class Schedule {
+final class DelayedCalls {
 
     /** A delay is wall time, so the clock is read again at this interval in case it was adjusted. */
     private static final long MAX_SLEEP_MILLIS = 60_000;
@@ -21,7 +21,7 @@ final class Schedule {
             : Long.signum(a.dueNanos - b.dueNanos));
     private long added;
 
-    Schedule(Clock clock, LongSupplier logicalNowMillis) {
+    DelayedCalls(Clock clock, LongSupplier logicalNowMillis) {
         this.clock = clock;
         this.logicalNowMillis = logicalNowMillis;
     }
@@ -64,7 +64,7 @@ final class Schedule {
         return null;
     }
 
-    /** The time until {@link #takeDue} has work; {@link Long#MAX_VALUE} if the schedule is empty. */
+    /** The time until {@link #takeDue} has work; {@link Long#MAX_VALUE} if there are no tasks. */
     long idleNanos(long nowNanos) {
         return tasks.isEmpty() ? Long.MAX_VALUE : Math.max(0, tasks.first().dueNanos - nowNanos);
     }
