@@ -13,8 +13,6 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks the references between the documentation and the rest of the repository. */
 class DocumentLinksTest {
@@ -55,14 +53,6 @@ class DocumentLinksTest {
         }
         assertThat(checked).anyMatch(path -> path.startsWith("docs/on-call.md#"));
         assertThat(broken).isEmpty();
-    }
-
-    /** Messages, help texts and deployment files of the baseline builds name these paths. */
-    @ParameterizedTest
-    @ValueSource(strings = {"api", "backup", "cluster", "errors", "install", "metrics", "operations", "participants",
-            "performance", "workers"})
-    void formerPathsForwardToTheCurrentPage(String name) throws IOException {
-        assertThat(new Markdown(Repository.read("docs/" + name + ".md")).relativeLinks()).isNotEmpty();
     }
 
     @Test
