@@ -139,7 +139,7 @@ groups:
             Unfinished transactions use {{ $value | humanizePercentage }} of the count or memory limit. At the limit, new
             transactions are rejected; accepted transactions continue.
           action: >-
-            Run ./holdfast tx list --group to see what blocks them, and fix the cause.
+            Run ./holdfast tx overview to see what blocks them, and fix the cause.
           runbook: docs/on-call.md#holdfastnearlimit
       - alert: HoldfastTargetUnreachable
         expr: >-
@@ -155,7 +155,7 @@ groups:
             Their circuit breakers are open, so only probe calls are sent. Calls resume automatically when the
             participants recover.
           action: >-
-            Run ./holdfast tx list --group to see their hosts and ports.
+            Run ./holdfast tx overview to see their hosts and ports.
           runbook: docs/on-call.md#holdfasttargetunreachable
       - alert: HoldfastCallsFail
         expr: >-
@@ -171,7 +171,7 @@ groups:
           meaning: >-
             Participants time out, refuse connections, or return unexpected responses. These calls are retried.
           action: >-
-            Run ./holdfast tx list --group to see the targets and errors.
+            Run ./holdfast tx overview to see the targets and errors.
           runbook: docs/on-call.md#holdfastcallsfail
       - alert: HoldfastCallsWait
         expr: >-

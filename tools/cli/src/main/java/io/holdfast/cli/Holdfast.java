@@ -1,18 +1,18 @@
 package io.holdfast.cli;
 
 import io.holdfast.cli.check.CheckParticipantCommand;
+import io.holdfast.cli.client.CommandGroup;
 import io.holdfast.cli.cluster.ClusterCommand;
-import io.holdfast.cli.operator.AuditCommand;
-import io.holdfast.cli.operator.DoctorCommand;
-import io.holdfast.cli.operator.LocksCommand;
+import io.holdfast.cli.doctor.DoctorCommand;
 import io.holdfast.cli.operator.MembersCommands;
 import io.holdfast.cli.operator.NodesCommand;
 import io.holdfast.cli.operator.ParticipantsCommand;
-import io.holdfast.cli.operator.StatisticsCommand;
 import io.holdfast.cli.operator.TenantsCommand;
 import io.holdfast.cli.operator.TopicsCommand;
-import io.holdfast.cli.operator.TxCommands;
 import io.holdfast.cli.seata.SeataCommands;
+import io.holdfast.cli.tx.AuditCommand;
+import io.holdfast.cli.tx.LocksCommand;
+import io.holdfast.cli.tx.TxCommands;
 import io.holdfast.cli.worker.WorkerCommand;
 import io.holdfast.move.MoveCommand;
 import io.holdfast.move.RouteCommand;
@@ -30,13 +30,10 @@ import java.util.function.Supplier;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.HelpCommand;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.RunLast;
 import picocli.CommandLine.ScopeType;
-import picocli.CommandLine.Spec;
 import picocli.CommandLine.UnmatchedArgumentException;
 
 /**
@@ -46,18 +43,13 @@ import picocli.CommandLine.UnmatchedArgumentException;
  * {@code call()}, or throws. An exception ends the process with 1 and one line on stderr. An exception that implements
  * {@link picocli.CommandLine.IExitCodeGenerator} chooses the code: so modules can return 3 without depending on this one.
  */
-@Command(name = "holdfast", description = "A coordinator for distributed transactions between services.", versionProvider = BuildVersion.class, mixinStandardHelpOptions = true, synopsisSubcommandLabel = "COMMAND", exitCodeListHeading = "%nExit codes:%n", exitCodeList = {
+@Command(name = "holdfast", description = "A coordinator for distributed transactions between services.", versionProvider = BuildVersion.class, exitCodeListHeading = "%nExit codes:%n", exitCodeList = {
         "0:ok", "1:a check or an operation failed",
         "2:invalid usage", "3:missing prerequisite; the error message explains how to install it"})
-public final class Holdfast implements Runnable {
+public final class Holdfast extends CommandGroup {
 
     /** Set to 1 in the environment, it asks for stack traces like {@code --verbose}. */
     static final String DEBUG_VARIABLE = "HOLDFAST_DEBUG";
-    private static final Map<String, String> ALIASES = Map.of("move", "migrate");
-
-    @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets it before it runs anything
-    private CommandSpec spec;
 
     @Option(names = "--verbose", scope = ScopeType.INHERIT, description = "Shows the stack trace of an error.")
     private boolean verbose;
@@ -84,7 +76,7 @@ public final class Holdfast implements Runnable {
         commands.put("log", () -> new LogCommands());
         commands.put("store", () -> new StoreCommands());
         commands.put("audit", () -> new AuditCommand());
-        commands.put("tx", () -> TxCommands.commandLine());
+        commands.put("tx", () -> TxCommands.create());
         commands.put("cluster", () -> new ClusterCommand(Holdfast.class));
         commands.put("members", () -> new MembersCommands());
         commands.put("nodes", () -> new NodesCommand());
@@ -92,7 +84,6 @@ public final class Holdfast implements Runnable {
         commands.put("locks", () -> new LocksCommand());
         commands.put("topics", () -> new TopicsCommand());
         commands.put("tenants", () -> new TenantsCommand());
-        commands.put("statistics", () -> new StatisticsCommand());
         commands.put("doctor", () -> new DoctorCommand());
         commands.put("migrate", () -> new MoveCommand());
         commands.put("route", () -> new RouteCommand());
@@ -102,9 +93,9 @@ public final class Holdfast implements Runnable {
         commands.put("demo", () -> ToolCommands.load("demo", "io.holdfast.examples.demo.DemoCommand"));
         commands.put("bench", () -> ToolCommands.load("bench", "io.holdfast.bench.BenchCommand"));
         commands.put("sim", () -> ToolCommands.load("sim", "io.holdfast.simulator.SimCommand"));
-        commands.put("test", () -> new TestCommand());
-        commands.put("install-libraries", () -> new InstallLibrariesCommand());
-        commands.put("release", () -> new ReleaseCommand());
+        commands.put("test", () -> new LauncherCommand.RunTests());
+        commands.put("install-libraries", () -> new LauncherCommand.InstallLibraries());
+        commands.put("release", () -> new LauncherCommand.Release());
         commands.put("completion", () -> new CompletionCommand());
         commands.put("help", () -> new HelpCommand());
         return commands;
@@ -118,7 +109,7 @@ public final class Holdfast implements Runnable {
         Holdfast holdfast = new Holdfast();
         CommandLine commandLine = new CommandLine(holdfast);
         Map<String, Supplier<Object>> commands = commands();
-        String name = arguments.length == 0 ? "" : ALIASES.getOrDefault(arguments[0], arguments[0]);
+        String name = arguments.length == 0 ? "" : arguments[0];
         if (commands.containsKey(name) && !name.equals("help")) {
             commands.keySet().retainAll(Set.of(name));
         }
@@ -149,10 +140,5 @@ public final class Holdfast implements Runnable {
 
     private boolean showsStackTraces() {
         return verbose || "1".equals(System.getenv(DEBUG_VARIABLE));
-    }
-
-    @Override
-    public void run() {
-        throw new ParameterException(spec.commandLine(), "Missing command");
     }
 }

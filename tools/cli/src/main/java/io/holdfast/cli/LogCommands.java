@@ -4,6 +4,5 @@ import io.holdfast.cli.client.CommandGroup;
 import io.holdfast.node.data.LogDumpCommand;
 import picocli.CommandLine.Command;
 
-/** {@code holdfast log}. */
-@Command(name = "log", description = "Inspects a server's transaction log.", mixinStandardHelpOptions = true, synopsisSubcommandLabel = "COMMAND", subcommands = LogDumpCommand.class)
+@Command(name = "log", description = "Inspects a server's transaction log.", subcommands = LogDumpCommand.class)
 public final class LogCommands extends CommandGroup {}

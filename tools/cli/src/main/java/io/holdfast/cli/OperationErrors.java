@@ -1,6 +1,6 @@
 package io.holdfast.cli;
 
-import io.holdfast.cli.client.TerminalText;
+import io.holdfast.runtime.process.ShellText;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.function.BooleanSupplier;
@@ -39,8 +39,8 @@ final class OperationErrors implements IExecutionExceptionHandler {
     private static String fit(String text) {
         return text.lines()
                 .map(line -> line.startsWith("\t")
-                        ? "\t" + TerminalText.oneLine(line.substring(1))
-                        : TerminalText.oneLine(line))
+                        ? "\t" + ShellText.oneLine(line.substring(1))
+                        : ShellText.oneLine(line))
                 .collect(Collectors.joining("\n"));
     }
 }

@@ -7,7 +7,6 @@ import io.holdfast.node.data.StoreCreateCommand;
 import io.holdfast.node.data.StoreVerifyCommand;
 import picocli.CommandLine.Command;
 
-/** {@code holdfast store}. */
-@Command(name = "store", description = "Creates, verifies, backs up and restores a server's data.", mixinStandardHelpOptions = true, synopsisSubcommandLabel = "COMMAND", subcommands = {
+@Command(name = "store", description = "Creates, verifies, backs up and restores a server's data.", subcommands = {
         StoreCreateCommand.class, StoreVerifyCommand.class, BackupCommand.class, RestoreCommand.class})
 public final class StoreCommands extends CommandGroup {}

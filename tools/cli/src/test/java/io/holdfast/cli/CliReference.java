@@ -1,7 +1,13 @@
 package io.holdfast.cli;
 
+import io.holdfast.cli.tx.TxCommands;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -15,15 +21,28 @@ final class CliReference {
 
     private static final Pattern OPTION_NAME = Pattern.compile("(?<![\\w`-])--[a-z][a-z0-9-]*");
 
+    /** The options that many commands share, by the heading under which the page lists them once. */
+    private static final Map<String, CommandSpec> SHARED = new TreeMap<>(
+            Map.of("Connection options", mixin("server"), "Filter options", mixin("filter")));
+
     private final StringBuilder page = new StringBuilder();
 
     private CliReference() {
+    }
+
+    private static CommandSpec mixin(String name) {
+        CommandLine list = Objects.requireNonNull(TxCommands.create().getSubcommands().get("list"));
+        return Objects.requireNonNull(list.getCommandSpec().mixins().get(name));
     }
 
     static String of(CommandSpec root) {
         CliReference reference = new CliReference();
         reference.page.append("\n## Exit codes\n");
         reference.exitCodes(root);
+        SHARED.forEach((heading, mixin) -> {
+            reference.paragraph("## " + heading);
+            reference.table("Option", rows(mixin));
+        });
         reference.page.append("\n## Commands\n");
         reference.subcommands(root, "##");
         return reference.page.toString();
@@ -43,13 +62,26 @@ final class CliReference {
         if (command.aliases().length > 0) {
             paragraph("Alias: `" + String.join("`, `", command.aliases()) + "`.");
         }
+        List<String> rows = new ArrayList<>(rows(command).toList());
+        SHARED.forEach((title, mixin) -> {
+            List<String> shared = rows(mixin).toList();
+            if (rows.containsAll(shared)) {
+                rows.removeAll(shared);
+                String name = title.toLowerCase(Locale.ROOT);
+                paragraph("Accepts the [" + name + "](#" + name.replace(' ', '-') + ").");
+            }
+        });
+        table("Argument", rows.stream());
+        exitCodes(command);
+        subcommands(command, heading + "#");
+    }
+
+    private static Stream<String> rows(CommandSpec command) {
         Stream<OptionSpec> options = command.options().stream()
                 .filter(option -> !option.usageHelp() && !option.versionHelp())
                 .sorted(Comparator.comparing(OptionSpec::longestName));
-        table("Argument", Stream.<ArgSpec>concat(command.positionalParameters().stream(), options)
-                .filter(argument -> !argument.hidden() && !isGlobal(argument)).map(CliReference::argumentRow));
-        exitCodes(command);
-        subcommands(command, heading + "#");
+        return Stream.<ArgSpec>concat(command.positionalParameters().stream(), options)
+                .filter(argument -> !argument.hidden() && !isGlobal(argument)).map(CliReference::argumentRow);
     }
 
     private static boolean isGlobal(ArgSpec argument) {

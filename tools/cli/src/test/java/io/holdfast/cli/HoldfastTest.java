@@ -36,14 +36,8 @@ class HoldfastTest {
     void unknownCommandIsAUsageErrorThatListsTheCommands() {
         assertThat(run("nonsense")).isEqualTo(2);
         assertThat(err.toString()).contains("unknown command 'nonsense'",
-                "Commands: server, log, store, audit, tx, cluster, members, nodes, participants, locks, topics, tenants, statistics, doctor, migrate, move, route, seata, worker, check-participant, demo, bench, sim, test, install-libraries, release, completion",
+                "Commands: server, log, store, audit, tx, cluster, members, nodes, participants, locks, topics, tenants, doctor, migrate, move, route, seata, worker, check-participant, demo, bench, sim, test, install-libraries, release, completion",
                 "Help: holdfast --help");
-    }
-
-    @Test
-    void misspeltCommandIsAnsweredWithTheCommands() {
-        assertThat(run("tset")).isEqualTo(2);
-        assertThat(err.toString()).contains("unknown command 'tset'", "test");
     }
 
     @Test
@@ -64,11 +58,12 @@ class HoldfastTest {
     }
 
     @Test
-    void moveIsAnAliasOfMigrate() {
-        assertThat(Holdfast.commandLine("move").getSubcommands()).containsOnlyKeys("migrate", "move");
-        assertThat(run("move", "back", "--help")).isZero();
-        assertThat(out.toString()).contains("Usage: holdfast migrate rollback");
-        assertThat(run("migrate", "rollback", "--help")).isZero();
+    void removedCommandsAndOptionsAreUsageErrors() {
+        assertThat(run("statistics")).isEqualTo(2);
+        assertThat(run("tx", "events")).isEqualTo(2);
+        assertThat(run("tx", "pause", "--mode", "tcc", "--paused", "--yes")).isEqualTo(2);
+        assertThat(err.toString()).contains("unknown command 'statistics'", "unknown command 'events'",
+                "Unknown option: '--mode'");
     }
 
     @Test

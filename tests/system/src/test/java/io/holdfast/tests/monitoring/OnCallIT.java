@@ -209,7 +209,7 @@ class OnCallIT {
                 .map(found -> found.group(1).replace("GID", GID)).distinct().toList();
         assertThat(commands).containsExactlyInAnyOrder("./holdfast tx list --label user=42 --all",
                 "./holdfast tx list --limit 1", "./holdfast tx list --paused", "./holdfast tx resume " + GID,
-                "./holdfast tx list --group", "./holdfast bench", "./holdfast members list");
+                "./holdfast tx overview", "./holdfast bench", "./holdfast members list");
         assertThat(run("pause-first", "./holdfast tx pause " + GID, "")).contains(GID);
         for (String command : commands) {
             // One takes minutes, the other one wants a group, and both have tests of their own: that they are there is what the page says.

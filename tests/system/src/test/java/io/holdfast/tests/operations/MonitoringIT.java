@@ -85,7 +85,6 @@ class MonitoringIT {
                 saga(url, "g" + gids.incrementAndGet());
                 return get(url, "statistics").findValues("begunPerMinute").stream().anyMatch(rate -> rate.asLong() > 0);
             });
-            assertThat(run("statistics", "--server", url)).contains("BEGUN/MIN");
 
             int killed = group.awaitLeader();
             group.get(killed).sigkill();

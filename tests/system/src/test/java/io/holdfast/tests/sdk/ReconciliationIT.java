@@ -12,6 +12,7 @@ import io.holdfast.api.Cancel;
 import io.holdfast.api.Confirm;
 import io.holdfast.api.Operation;
 import io.holdfast.api.Try;
+import io.holdfast.cli.client.Query;
 import io.holdfast.cli.client.ServerClient;
 import io.holdfast.cli.client.ServerOptions;
 import io.holdfast.cli.reconcile.CompleteXaCommand;
@@ -192,7 +193,7 @@ class ReconciliationIT {
     }
 
     private static void post(String gid, String operation, Map<String, String> body) throws Exception {
-        server.post("transactions/" + ServerClient.encoded(gid) + "/" + operation,
+        server.post("transactions/" + Query.encoded(gid) + "/" + operation,
                 new ObjectMapper().writeValueAsString(body));
     }
 

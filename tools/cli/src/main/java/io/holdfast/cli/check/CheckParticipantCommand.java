@@ -9,16 +9,15 @@ import io.holdfast.check.Invariant;
 import io.holdfast.check.NotCheckableException;
 import io.holdfast.check.ParticipantCheck;
 import io.holdfast.check.Report;
-import io.holdfast.cli.client.Json;
-import io.holdfast.cli.client.TerminalText;
+import io.holdfast.cli.client.BaseCommand;
 import io.holdfast.core.Attributes.Header;
 import io.holdfast.core.Payload;
 import io.holdfast.delivery.participant.HttpParticipants;
 import io.holdfast.engine.operations.ApiProblem;
 import io.holdfast.engine.operations.Bounds;
+import io.holdfast.runtime.process.ShellText;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -27,31 +26,20 @@ import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
-import java.util.Objects;
-import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.IExitCodeGenerator;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** {@code holdfast check-participant}. */
-@Command(name = "check-participant", mixinStandardHelpOptions = true, exitCodeListHeading = "%nExit codes:%n", exitCodeList = {
+@Command(name = "check-participant", exitCodeListHeading = "%nExit codes:%n", exitCodeList = {
         "0:the participant follows every rule", "1:the participant violates a rule",
         "2:invalid usage, or the participant cannot be checked in its current state"}, description = {
                 "Tests a participant with reordered, duplicate, late, lost and concurrent calls, and reports rule violations.",
                 "The calls reserve and consume real resources. Use a test instance that has no other traffic."})
-public final class CheckParticipantCommand implements Callable<Integer> {
-
-    private static final int KEPT = 0;
-    private static final int BROKEN = 1;
-
-    @Spec
-    private @Nullable CommandSpec spec;
+public final class CheckParticipantCommand extends BaseCommand {
 
     @Option(names = "--url", paramLabel = "URL", required = true, description = "Participant URL (http, https, grpc or grpcs). {op} is replaced with try, confirm, cancel,"
             + " action or compensate.")
@@ -98,7 +86,7 @@ public final class CheckParticipantCommand implements Callable<Integer> {
 
         @Override
         public int getExitCode() {
-            return CommandLine.ExitCode.USAGE;
+            return ExitCode.USAGE;
         }
     }
 
@@ -117,7 +105,7 @@ public final class CheckParticipantCommand implements Callable<Integer> {
             allowed = AllowList.parse(allow);
             sent = Bounds.headers(headers.stream().map(CheckParticipantCommand::header).toList());
         } catch (IllegalArgumentException | ApiProblem e) {
-            throw usage(e);
+            throw usage(e.getMessage());
         }
         try (AddressGuard guard = new AddressGuard(allowed, NameResolver.SYSTEM)) {
             try {
@@ -128,7 +116,7 @@ public final class CheckParticipantCommand implements Callable<Integer> {
                     throw new IllegalArgumentException("--watch: expected an http or https URL, got " + watch);
                 }
             } catch (IllegalArgumentException e) {
-                throw usage(e);
+                throw usage(e.getMessage());
             }
             try (HttpParticipants participants = new HttpParticipants(guard, new SimpleMeterRegistry())) {
                 HttpSubject subject = new HttpSubject(nameIn(url), url, mode, accepted, refused, sent, participants,
@@ -143,13 +131,10 @@ public final class CheckParticipantCommand implements Callable<Integer> {
 
     private int end(Report report) throws IOException {
         if (json != null) {
-            Files.writeString(json, Json.MAPPER.writerWithDefaultPrettyPrinter()
-                    .writeValueAsString(JsonReport.of(report)) + "\n");
+            Files.writeString(json, JsonReport.of(report).toPrettyString() + "\n");
         }
-        PrintWriter out = commandLine().getOut();
-        report.toString().lines().forEach(line -> out.println(TerminalText.oneLine(line)));
-        out.flush();
-        return report.isKept() ? KEPT : BROKEN;
+        report.toString().lines().forEach(line -> out().println(ShellText.oneLine(line)));
+        return report.isKept() ? ExitCode.OK : ExitCode.SOFTWARE;
     }
 
     private static Header header(String text) {
@@ -174,13 +159,5 @@ public final class CheckParticipantCommand implements Callable<Integer> {
         List<String> parts = Arrays.stream(url.replaceFirst("[?#].*", "").split("/"))
                 .skip(3).filter(part -> !part.isEmpty() && !part.contains("{op}")).collect(Collectors.toList());
         return parts.isEmpty() ? address.getAuthority() : parts.getLast();
-    }
-
-    private ParameterException usage(RuntimeException problem) {
-        return new ParameterException(commandLine(), TerminalText.oneLine(String.valueOf(problem.getMessage())));
-    }
-
-    private CommandLine commandLine() {
-        return Objects.requireNonNull(spec, "picocli sets the spec before it calls").commandLine();
     }
 }

@@ -1,6 +1,7 @@
 package io.holdfast.cli.client;
 
 import io.holdfast.config.tls.Trust;
+import io.holdfast.runtime.process.ShellText;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Objects;
@@ -71,12 +72,12 @@ abstract class AccessOptions {
     }
 
     private static String named(String option, @Nullable Path file) {
-        return file == null ? "" : " " + option + " " + TerminalText.quoted(TerminalText.oneLine(file.toString()));
+        return file == null ? "" : " " + option + " " + ShellText.quoted(ShellText.oneLine(file.toString()));
     }
 
     ParameterException usage(String message) {
         return new ParameterException(
                 Objects.requireNonNull(spec, "picocli sets the spec before it calls").commandLine(),
-                TerminalText.oneLine(message));
+                ShellText.oneLine(message));
     }
 }

@@ -1,6 +1,7 @@
 package io.holdfast.cli.client;
 
 import io.holdfast.api.ErrorCode;
+import io.holdfast.runtime.process.ShellText;
 import java.net.ConnectException;
 import java.net.http.HttpConnectTimeoutException;
 
@@ -16,7 +17,7 @@ public final class ClientException extends Exception {
     private final String code;
 
     private ClientException(int status, String message, Throwable cause) {
-        super(TerminalText.oneLine(message), cause);
+        super(ShellText.oneLine(message), cause);
         this.status = status;
         this.code = "";
     }
@@ -32,7 +33,7 @@ public final class ClientException extends Exception {
 
     /** @param code the server's error code; empty if it sent none */
     ClientException(int status, String code, String message) {
-        super(TerminalText.oneLine(message));
+        super(ShellText.oneLine(message));
         this.status = status;
         this.code = code;
     }
@@ -50,8 +51,17 @@ public final class ClientException extends Exception {
      * Whether the outcome is unknown: the request may have reached the server, which has not answered or does not know the outcome either.
      */
     public boolean mayHaveBeenDone() {
-        return code.equals(ErrorCode.UNKNOWN_OUTCOME.wireName()) || isNoAnswer()
+        return hasCode(ErrorCode.UNKNOWN_OUTCOME) || isNoAnswer()
                 && !(getCause() instanceof ConnectException || getCause() instanceof HttpConnectTimeoutException);
+    }
+
+    /** Adds advice on how to find out, if the outcome is unknown. */
+    public ClientException adviseIfUnknown(String advice) {
+        return mayHaveBeenDone() ? new ClientException(getMessage() + ". " + advice, this) : this;
+    }
+
+    public boolean hasCode(ErrorCode expected) {
+        return code.equals(expected.wireName());
     }
 
     /** Whether the server answered "not found". */

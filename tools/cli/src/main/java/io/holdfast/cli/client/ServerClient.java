@@ -4,37 +4,25 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.holdfast.config.tls.Trust;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.ConnectException;
 import java.net.URI;
-import java.net.URLEncoder;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.net.http.HttpTimeoutException;
-import java.nio.charset.StandardCharsets;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
-import java.util.Iterator;
 import java.util.Locale;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
-import java.util.function.Predicate;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.X509TrustManager;
 import org.jspecify.annotations.Nullable;
 
-/** Asks a running server over its REST interface. For one thread. */
+/** A client of the REST API. A request throws {@link ClientException} if there is no response, or a status other than 2xx. For one thread. */
 public final class ServerClient implements AutoCloseable {
 
     /** Longer than the longest wait of the server. */
@@ -43,7 +31,6 @@ public final class ServerClient implements AutoCloseable {
     /** The date of an answer has whole seconds, so a smaller difference is ignored. */
     private static final Duration CLOCKS_AGREE = Duration.ofSeconds(2);
     private static final int UNAUTHENTICATED = 401;
-    private static final String EVENT_DATA = "data: ";
 
     private final HttpClient http;
     private final URI server;
@@ -65,103 +52,55 @@ public final class ServerClient implements AutoCloseable {
         http = builder.build();
     }
 
-    /** Encodes a segment of a path or a value of a query. */
-    public static String encoded(String text) {
-        return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
+    public JsonNode get(Query query) throws ClientException, InterruptedException {
+        return get(query.text());
     }
 
-    /** Returns {@code &name=value} for a query; empty if the value is null. */
-    public static String parameter(String name, @Nullable Object value) {
-        return value == null ? "" : "&" + name + "=" + encoded(value.toString());
-    }
-
-    /** @throws ClientException if there is no answer, or a status other than 2xx */
     public JsonNode get(String path) throws ClientException, InterruptedException {
-        return send(request(path).GET().build());
+        return checked(send("GET", path, null));
     }
 
-    /**
-     * @param body null for none
-     * @throws ClientException if there is no answer, or a status other than 2xx
-     */
+    public JsonNode post(Query query, JsonNode body) throws ClientException, InterruptedException {
+        return post(query.text(), body);
+    }
+
     public JsonNode post(String path, @Nullable JsonNode body) throws ClientException, InterruptedException {
-        HttpRequest.Builder request = request(path);
-        if (body == null) {
-            return send(request.POST(BodyPublishers.noBody()).build());
-        }
-        return send(request.header("Content-Type", "application/json").POST(BodyPublishers.ofString(body.toString()))
-                .build());
+        return checked(send("POST", path, body));
     }
 
-    /** @throws ClientException if there is no answer, or a status other than 2xx */
     public JsonNode delete(String path) throws ClientException, InterruptedException {
-        return send(request(path).DELETE().build());
+        return checked(send("DELETE", path, null));
     }
 
-    /**
-    * Passes the data of each server-sent event to {@code receiver}, until that returns false or the server ends the stream.
-    *
-    * @throws ClientException if the request is rejected, or the connection is lost or silent
-    */
-    public void events(String path, Predicate<JsonNode> receiver) throws ClientException, InterruptedException {
-        ExecutorService reader = Executors.newVirtualThreadPerTaskExecutor();
-        try {
-            HttpResponse<Stream<String>> response = http.send(request(path).GET().build(), BodyHandlers.ofLines());
-            if (!response.headers().firstValue("content-type").orElse("").startsWith("text/event-stream")) {
-                checked(response, response.body().collect(Collectors.joining()));
-                throw new ClientException(server + " did not respond with an event stream");
-            }
-            Iterator<String> lines = response.body().iterator();
-            while (reader.submit(lines::hasNext).get(ANSWER_LIMIT.toSeconds(), TimeUnit.SECONDS)) {
-                String line = lines.next();
-                if (line.startsWith(EVENT_DATA)
-                        && !receiver.test(Json.MAPPER.readTree(line.substring(EVENT_DATA.length())))) {
-                    return;
-                }
-            }
-        } catch (IOException e) {
-            throw ClientException.noAnswer("no response from " + server + ": " + reason(e), e);
-        } catch (ExecutionException | TimeoutException | UncheckedIOException e) {
-            throw ClientException.noAnswer("the connection to " + server + " was lost", e);
-        } finally {
-            reader.shutdownNow();
-        }
-    }
-
-    /** Like {@link #get}, for a response that is not JSON. */
+    /** For a response that is not JSON. */
     public String getText(String path) throws ClientException, InterruptedException {
-        try {
-            HttpResponse<String> response = http.send(request(path).GET().build(), BodyHandlers.ofString());
-            if (response.statusCode() / 100 != 2) {
-                checked(response, response.body());
-            }
-            return response.body();
-        } catch (IOException e) {
-            throw ClientException.noAnswer("no response from " + server + ": " + reason(e), e);
+        HttpResponse<String> response = send("GET", path, null);
+        if (response.statusCode() / 100 != 2) {
+            checked(response);
         }
+        return response.body();
     }
 
-    private HttpRequest.Builder request(String path) {
-        HttpRequest.Builder request = HttpRequest.newBuilder(server.resolve(path)).timeout(ANSWER_LIMIT);
+    private HttpResponse<String> send(String method, String path, @Nullable JsonNode body)
+            throws ClientException, InterruptedException {
+        HttpRequest.Builder request = HttpRequest.newBuilder(server.resolve(path)).timeout(ANSWER_LIMIT)
+                .method(method, body == null ? BodyPublishers.noBody() : BodyPublishers.ofString(body.toString()));
+        if (body != null) {
+            request.header("Content-Type", "application/json");
+        }
         if (token != null) {
             request.header("Authorization", "Bearer " + token);
         }
-        return request;
-    }
-
-    private JsonNode send(HttpRequest request) throws ClientException, InterruptedException {
-        HttpResponse<String> answer;
         try {
-            answer = http.send(request, BodyHandlers.ofString());
+            return http.send(request.build(), BodyHandlers.ofString());
         } catch (IOException e) {
             throw ClientException.noAnswer("no response from " + server + ": " + reason(e), e);
         }
-        return checked(answer, answer.body());
     }
 
-    private JsonNode checked(HttpResponse<?> answer, String text) throws ClientException {
+    private JsonNode checked(HttpResponse<String> answer) throws ClientException {
         compareClocks(answer);
-        JsonNode body = body(answer, text);
+        JsonNode body = body(answer);
         int status = answer.statusCode();
         if (status == UNAUTHENTICATED) {
             throw new ClientException(status, "", server + (token == null ? " requires a token" : " rejected the token")
@@ -208,10 +147,10 @@ public final class ServerClient implements AutoCloseable {
                 + (state.isTextual() && !said.contains(state.asText()) ? " (state " + state.asText() + ")" : "");
     }
 
-    private JsonNode body(HttpResponse<?> answer, String text) throws ClientException {
+    private JsonNode body(HttpResponse<String> answer) throws ClientException {
         JsonNode body;
         try {
-            body = Json.MAPPER.readTree(text);
+            body = Json.MAPPER.readTree(answer.body());
         } catch (JsonProcessingException e) {
             body = null;
         }

@@ -1,5 +1,6 @@
 package io.holdfast.cli.client;
 
+import io.holdfast.runtime.process.ShellText;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -46,6 +47,6 @@ public final class ServerOptions extends AccessOptions {
     /** The options that name the same server in a suggested command; empty for the default. */
     @Override
     public String again() {
-        return (server.equals(DEFAULT_SERVER) ? "" : " --server " + TerminalText.quoted(server)) + super.again();
+        return (server.equals(DEFAULT_SERVER) ? "" : " --server " + ShellText.quoted(server)) + super.again();
     }
 }

@@ -1,9 +1,9 @@
 package io.holdfast.cli.cluster;
 
+import io.holdfast.cli.client.BaseCommand;
 import io.holdfast.runtime.process.OwnerOnly;
 import io.holdfast.runtime.process.StopSignal;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -12,24 +12,17 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
-import java.util.concurrent.Callable;
-import org.jspecify.annotations.Nullable;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /**
  * Runs a group of nodes on this machine until it is stopped. Each node is a process with its own readable configuration, so that an
  * operator can kill and restart it by hand. Exit codes: 0 stopped, 1 a node did not start, 2 usage.
  */
-@Command(name = "cluster", description = "Runs a local cluster for evaluation.", mixinStandardHelpOptions = true)
-public final class ClusterCommand implements Callable<Integer> {
+@Command(name = "cluster", description = "Runs a local cluster for evaluation.")
+public final class ClusterCommand extends BaseCommand {
 
-    private static final int FAILED = 1;
     private static final int MOST_NODES = 9;
     private static final int MOST_PORT = 65_535;
     private static final Duration START_LIMIT = Duration.ofSeconds(120);
@@ -39,9 +32,6 @@ public final class ClusterCommand implements Callable<Integer> {
     private static final int OK = 200;
 
     private final Class<?> program;
-
-    @Spec
-    private @Nullable CommandSpec spec;
 
     @Option(names = "--nodes", defaultValue = "3", paramLabel = "N", description = "Number of nodes: 1, 3, 5, 7 or 9 (default: ${DEFAULT-VALUE}).")
     private int nodes;
@@ -62,16 +52,16 @@ public final class ClusterCommand implements Callable<Integer> {
     public Integer call() throws IOException, InterruptedException {
         requireAllowed();
         OwnerOnly.fromNowOn();
-        PrintWriter out = commandLine().getOut();
         List<NodeProcess> started = new ArrayList<>();
         try (StopSignal stop = new StopSignal()) {
-            for (NodeFiles files : NodeFiles.plan(nodes, basePort, data)) {
+            List<NodeFiles> plan = NodeFiles.plan(nodes, basePort, data);
+            for (NodeFiles files : plan) {
                 files.write();
             }
-            for (NodeFiles files : NodeFiles.plan(nodes, basePort, data)) {
+            for (NodeFiles files : plan) {
                 started.add(NodeProcess.start(program, files));
             }
-            return watch(started, stop, out);
+            return watch(started, stop);
         } finally {
             started.forEach(NodeProcess::stop);
             for (NodeProcess process : started) {
@@ -82,53 +72,48 @@ public final class ClusterCommand implements Callable<Integer> {
 
     private void requireAllowed() {
         if (nodes < 1 || nodes > MOST_NODES || nodes % 2 == 0) {
-            throw new ParameterException(commandLine(), "--nodes=" + nodes + ", allowed: 1, 3, 5, 7 or 9");
+            throw usage("--nodes=" + nodes + ", allowed: 1, 3, 5, 7 or 9");
         }
         int highest = MOST_PORT - 2 * nodes + 1;
         if (basePort < 1 || basePort > highest) {
-            throw new ParameterException(commandLine(), "--base-port=" + basePort + ", allowed: 1 to " + highest);
+            throw usage("--base-port=" + basePort + ", allowed: 1 to " + highest);
         }
     }
 
-    private int watch(List<NodeProcess> started, StopSignal stop, PrintWriter out)
-            throws IOException, InterruptedException {
+    private int watch(List<NodeProcess> started, StopSignal stop) throws IOException, InterruptedException {
         try (HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1)
                 .connectTimeout(ANSWER_LIMIT).build()) {
             long giveUpAtNanos = System.nanoTime() + START_LIMIT.toNanos();
             for (NodeProcess process : started) {
                 while (!isReady(http, process)) {
                     if (stop.await(POLL_MILLIS)) {
-                        return CommandLine.ExitCode.OK;
+                        return ExitCode.OK;
                     }
                     if (!process.isAlive() || System.nanoTime() - giveUpAtNanos > 0) {
-                        complain("node " + process.files().id() + (process.isAlive()
+                        err().println("holdfast cluster: node " + process.files().id() + (process.isAlive()
                                 ? " is not ready after " + START_LIMIT.toSeconds() + " s"
                                 : " exited with code " + process.exitCode()) + ". Its last output:\n"
-                                + process.lastWords());
-                        return FAILED;
+                                + process.lastOutput());
+                        return ExitCode.SOFTWARE;
                     }
                 }
-                out.println("node " + process.files().id() + " " + process.files().url() + " pid=" + process.pid()
+                out().println("node " + process.files().id() + " " + process.files().url() + " pid=" + process.pid()
                         + " config=" + process.files().config());
-                out.flush();
             }
         }
-        out.println("cluster of " + started.size() + " nodes is ready; send requests to any of them. Ctrl-C stops it");
-        out.flush();
-        awaitStop(started, stop, out);
-        return CommandLine.ExitCode.OK;
+        out().println("cluster of " + started.size() + " nodes is ready; send requests to any of them. Ctrl-C stops it");
+        awaitStop(started, stop);
+        return ExitCode.OK;
     }
 
-    private static void awaitStop(List<NodeProcess> started, StopSignal stop, PrintWriter out)
-            throws InterruptedException {
+    private void awaitStop(List<NodeProcess> started, StopSignal stop) throws InterruptedException {
         List<NodeProcess> alive = new ArrayList<>(started);
         while (!stop.await(POLL_MILLIS)) {
             for (NodeProcess process : List.copyOf(alive)) {
                 if (!process.isAlive()) {
                     alive.remove(process);
-                    out.println("node " + process.files().id() + " exited with code " + process.exitCode()
+                    out().println("node " + process.files().id() + " exited with code " + process.exitCode()
                             + "; restart it with: holdfast server --config " + process.files().config());
-                    out.flush();
                 }
             }
         }
@@ -142,15 +127,5 @@ public final class ClusterCommand implements Callable<Integer> {
         } catch (IOException e) {
             return false;
         }
-    }
-
-    private void complain(String message) {
-        PrintWriter err = commandLine().getErr();
-        err.println("holdfast cluster: " + message);
-        err.flush();
-    }
-
-    private CommandLine commandLine() {
-        return Objects.requireNonNull(spec, "picocli sets the spec before it calls").commandLine();
     }
 }

@@ -41,11 +41,6 @@ public record NodeFiles(String id, Path directory, int api, String text) {
         return "'" + path.toString().replace("'", "''") + "'";
     }
 
-    private static String latin(String text) {
-        return text.codePoints().map(each -> Character.isDigit(each) ? '0' + Character.digit(each, 10) : each)
-                .collect(StringBuilder::new, StringBuilder::appendCodePoint, StringBuilder::append).toString();
-    }
-
     Path config() {
         return directory.resolve("holdfast.yaml");
     }
@@ -71,8 +66,7 @@ public record NodeFiles(String id, Path directory, int api, String text) {
     public void write() throws IOException {
         Files.createDirectories(directory);
         String present = Files.exists(config()) ? Files.readString(config()) : "";
-        // A configuration with digits of another script is replaced: a server cannot read it, so its group never ran.
-        if (present.isEmpty() || (!present.equals(text) && latin(present).equals(latin(text)))) {
+        if (present.isEmpty()) {
             Files.writeString(config(), text);
         } else if (!present.equals(text)) {
             throw new IOException(

@@ -48,8 +48,7 @@ final class NodeProcess {
         return process.exitValue();
     }
 
-    /** The end of its output. */
-    String lastWords() throws IOException {
+    String lastOutput() throws IOException {
         String all = Files.readString(files.output());
         return all.substring(Math.max(0, all.length() - SHOWN_CHARS));
     }

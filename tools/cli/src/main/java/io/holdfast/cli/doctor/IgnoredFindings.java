@@ -3,7 +3,7 @@ package io.holdfast.cli.doctor;
 import io.holdfast.admin.health.CheckResult;
 import io.holdfast.admin.health.Finding;
 import io.holdfast.admin.health.Risk;
-import io.holdfast.cli.client.TerminalText;
+import io.holdfast.runtime.process.ShellText;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
@@ -25,7 +25,7 @@ final class IgnoredFindings {
         public String convert(String text) {
             List<String> ids = Arrays.stream(Risk.values()).map(Risk::id).toList();
             if (!ids.contains(text.split("=", 2)[0])) {
-                throw new TypeConversionException("'" + TerminalText.oneLine(text)
+                throw new TypeConversionException("'" + ShellText.oneLine(text)
                         + "' names no risk; allowed: RISK or RISK=SUBJECT, with one of " + String.join(", ", ids));
             }
             return text;

@@ -3,9 +3,9 @@ package io.holdfast.cli.doctor;
 import io.holdfast.admin.health.CheckResult;
 import io.holdfast.admin.health.Risk;
 import io.holdfast.admin.health.ShellCommand;
-import io.holdfast.cli.client.TerminalText;
 import io.holdfast.move.MigrationReview;
 import io.holdfast.move.MoveException;
+import io.holdfast.runtime.process.ShellText;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 
@@ -22,7 +22,7 @@ final class MigrationCheck {
         try {
             review = MigrationReview.read(file);
         } catch (MoveException e) {
-            err.println("--move: " + TerminalText.oneLine(String.valueOf(e.getMessage())));
+            err.println("--move: " + ShellText.oneLine(String.valueOf(e.getMessage())));
             return result.incomplete("The migration's settings or journal could not be read.").build();
         }
         for (String gid : review.gids()) {

@@ -15,7 +15,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
 
 /** The options of {@code doctor} that write files. */
-public final class ReportFiles {
+final class ReportFiles {
 
     @Option(names = "--prometheus", paramLabel = "FILE", converter = OutputFile.class, description = "Also writes metrics for node_exporter's textfile collector. Replaces the file atomically.")
     private @Nullable Path prometheus;
@@ -50,7 +50,7 @@ public final class ReportFiles {
     }
 
     /** Returns false, with the cause on {@code err}, if a file cannot be written. */
-    public boolean write(HealthReport report, ServerClient client, PrintWriter err) throws InterruptedException {
+    boolean write(HealthReport report, ServerClient client, PrintWriter err) throws InterruptedException {
         try {
             if (prometheus != null) {
                 DurableFiles.replace(prometheus, ReportMetrics.text(report).getBytes(StandardCharsets.UTF_8));

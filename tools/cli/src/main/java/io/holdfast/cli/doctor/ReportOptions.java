@@ -6,9 +6,10 @@ import io.holdfast.admin.health.HealthReporter;
 import io.holdfast.admin.health.NodeChecks;
 import io.holdfast.admin.health.Risk;
 import io.holdfast.admin.health.Thresholds;
+import io.holdfast.api.internal.Durations;
 import io.holdfast.cli.client.ClientException;
+import io.holdfast.cli.client.Query;
 import io.holdfast.cli.client.ServerClient;
-import io.holdfast.move.settings.TimeText;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -22,7 +23,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
 
 /** The options of {@code doctor} that shape the health report. */
-public final class ReportOptions {
+final class ReportOptions {
 
     @Option(names = "--move", paramLabel = "FILE", description = "Migration settings file. Also checks the migration's journal for mismatches.")
     private @Nullable Path move;
@@ -37,18 +38,13 @@ public final class ReportOptions {
     private Duration rejecting = Thresholds.DEFAULT.rejecting();
 
     @Option(names = "--locked-for", paramLabel = "TIME", converter = Threshold.class, description = "Age at which a transaction with row locks is a finding (default: 5m).")
-    private @Nullable Duration locked;
+    private Duration locked = Thresholds.DEFAULT.locked();
 
     static final class Threshold implements ITypeConverter<Duration> {
         @Override
         public Duration convert(String text) {
-            Duration most = Duration.ofSeconds(Thresholds.MAX_SECONDS);
             try {
-                Duration time = TimeText.parse(text, most);
-                if (time.toSeconds() < 1 || time.compareTo(most) > 0) {
-                    throw new TypeConversionException(text + " is out of range; allowed: 1s to " + most.toDays() + "d");
-                }
-                return time;
+                return Durations.parse("time", text, Duration.ofSeconds(1), Duration.ofSeconds(Thresholds.MAX_SECONDS));
             } catch (IllegalArgumentException e) {
                 throw new TypeConversionException(e.getMessage());
             }
@@ -60,7 +56,7 @@ public final class ReportOptions {
      *
      * @param local results that replace those of the server
      */
-    public HealthReport collect(ServerClient client, List<CheckResult> local, PrintWriter err)
+    HealthReport collect(ServerClient client, List<CheckResult> local, PrintWriter err)
             throws InterruptedException {
         HealthReport report = fetch(client).with(local);
         if (move != null) {
@@ -71,15 +67,12 @@ public final class ReportOptions {
 
     private HealthReport fetch(ServerClient client) throws InterruptedException {
         Instant now = Instant.now().truncatedTo(ChronoUnit.MILLIS);
-        // Earlier servers reject the parameter.
-        String lockedQuery = locked == null ? "" : "&lockedSeconds=" + locked.toSeconds();
         try {
-            return HealthReport.fromJson(client.get(HealthReporter.PATH + "?unusedSeconds=" + unused.toSeconds()
-                    + "&rejectingSeconds=" + rejecting.toSeconds() + lockedQuery), now);
+            return HealthReport.fromJson(client.get(new Query(HealthReporter.PATH)
+                    .with("unusedSeconds", unused.toSeconds()).with("rejectingSeconds", rejecting.toSeconds())
+                    .with("lockedSeconds", locked.toSeconds())), now);
         } catch (ClientException e) {
-            String why = e.isNotFound()
-                    ? "The server has no health report; upgrade it."
-                    : String.valueOf(e.getMessage());
+            String why = String.valueOf(e.getMessage());
             return HealthReport.unavailable(now, why)
                     .with(e.isNoAnswer() ? List.of() : nodesWithoutLeader(client, why));
         }

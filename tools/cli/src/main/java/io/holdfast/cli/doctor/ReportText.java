@@ -3,7 +3,7 @@ package io.holdfast.cli.doctor;
 import io.holdfast.admin.health.CheckResult;
 import io.holdfast.admin.health.Finding;
 import io.holdfast.admin.health.HealthReport;
-import io.holdfast.cli.client.TerminalText;
+import io.holdfast.runtime.process.ShellText;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -12,14 +12,14 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Formats a health report for a terminal. */
-public final class ReportText {
+final class ReportText {
 
     private static final String INDENT = "     ";
 
     private ReportText() {
     }
 
-    public static List<String> lines(HealthReport report) {
+    static List<String> lines(HealthReport report) {
         List<String> lines = new ArrayList<>();
         Map<String, List<String>> risksByNote = new LinkedHashMap<>();
         for (CheckResult check : report.checks()) {
@@ -40,7 +40,7 @@ public final class ReportText {
         lines.add("Risks: " + Stream.of(CheckResult.Status.FOUND, CheckResult.Status.CLEAN,
                 CheckResult.Status.INCOMPLETE, CheckResult.Status.SKIPPED)
                 .map(status -> report.count(status) + " " + status.wireName()).collect(Collectors.joining(", ")));
-        return lines.stream().map(TerminalText::oneLine).toList();
+        return lines.stream().map(ShellText::oneLine).toList();
     }
 
     private static void addFindings(CheckResult check, List<String> lines) {

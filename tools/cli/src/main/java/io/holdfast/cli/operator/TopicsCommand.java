@@ -5,40 +5,44 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.holdfast.cli.client.ClientException;
 import io.holdfast.cli.client.Json;
+import io.holdfast.cli.client.Pages;
+import io.holdfast.cli.client.Query;
+import io.holdfast.cli.client.ReportCommand;
 import io.holdfast.cli.client.ServerClient;
+import io.holdfast.cli.output.Table;
 import java.io.PrintWriter;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import picocli.CommandLine.Command;
 
-/** {@code holdfast topics}. */
-@Command(name = "topics", description = "Lists topics and their subscribers.", mixinStandardHelpOptions = true)
+@Command(name = "topics", description = "Lists topics and their subscribers.")
 public final class TopicsCommand extends ReportCommand {
 
-    private static final String PATH = "/api/v1/topics";
+    private static final int PAGE_SIZE = 100;
 
     @Override
-    JsonNode fetch(ServerClient client) throws ClientException, InterruptedException {
+    protected JsonNode fetch(ServerClient client) throws ClientException, InterruptedException {
         ObjectNode report = Json.object();
         ArrayNode topics = report.putArray("topics");
-        String cursor = "";
-        do {
-            JsonNode page = client.get(cursor.isEmpty() ? PATH : PATH + "?cursor=" + ServerClient.encoded(cursor));
-            page.path("topics").forEach(topics::add);
-            cursor = page.path("nextCursor").asText("");
-        } while (!cursor.isEmpty());
+        Pages pages = new Pages(client, new Query("/api/v1/topics"));
+        while (!pages.isComplete()) {
+            pages.next(PAGE_SIZE).path("topics").forEach(topics::add);
+        }
         return report;
     }
 
     @Override
-    void print(JsonNode report, PrintWriter out) {
-        Table table = new Table("TOPIC", "SUBSCRIBER", "REMARK");
+    protected void print(JsonNode report, Instant now, PrintWriter out) {
+        List<JsonNode> rows = new ArrayList<>();
         for (JsonNode topic : report.path("topics")) {
             if (topic.path("subscribers").isEmpty()) {
-                table.row(cell(topic, "name"), Words.NOTHING, Words.NOTHING);
+                rows.add(topic);
             }
             for (JsonNode subscriber : topic.path("subscribers")) {
-                table.row(cell(topic, "name"), cell(subscriber, "url"), cell(subscriber, "remark"));
+                rows.add(subscriber.<ObjectNode>deepCopy().set("name", topic.path("name")));
             }
         }
-        table.lines().forEach(out::println);
+        new Table(rows).column("TOPIC", "name").column("SUBSCRIBER", "url").column("REMARK", "remark").print(out);
     }
 }

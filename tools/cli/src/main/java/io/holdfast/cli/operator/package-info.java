@@ -1,4 +1,4 @@
-/** Commands for operators, over the REST interface of a running server: transactions, members of a group, backups. */
+/** Commands about a server or cluster as a whole: members, nodes, participants, topics, tenants and backups. */
 @NullMarked
 package io.holdfast.cli.operator;
 

@@ -2,37 +2,25 @@ package io.holdfast.cli.reconcile;
 
 import io.holdfast.api.Decision;
 import io.holdfast.api.OngoingException;
+import io.holdfast.cli.client.ClientCommand;
 import io.holdfast.cli.client.ClientException;
 import io.holdfast.cli.client.ServerClient;
-import io.holdfast.cli.client.ServerOptions;
 import io.holdfast.cli.jdbc.DatabaseUrl;
 import io.holdfast.fence.FenceSettings;
 import io.holdfast.fence.JdbcFence;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
-import java.util.Objects;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** {@code holdfast tx complete-xa}. It takes no decision as an argument, so it cannot contradict the coordinator. */
-@Command(name = "complete-xa", mixinStandardHelpOptions = true, description = {
+@Command(name = "complete-xa", description = {
         "Commits or rolls back an XA branch that a finished transaction has left prepared. Not for Seata's branches.",
         "Applies the recorded decision, and refuses unless it provably belongs to the branch. 'holdfast doctor --fence' finds such branches."})
-public final class CompleteXaCommand implements Callable<Integer> {
-
-    @Spec
-    private @Nullable CommandSpec spec;
-
-    @Mixin
-    private ServerOptions server = new ServerOptions();
+public final class CompleteXaCommand extends ClientCommand {
 
     @Option(names = "--fence", paramLabel = "JDBC_URL", required = true, description = "The database of the branch. Reads the password from "
             + FenceOptions.PASSWORD_VARIABLE + ".")
@@ -49,22 +37,20 @@ public final class CompleteXaCommand implements Callable<Integer> {
     private @Nullable String uniqueGid;
 
     @Override
-    public Integer call() throws ClientException, InterruptedException {
-        CommandLine commandLine = Objects.requireNonNull(spec, "picocli sets the spec before it calls").commandLine();
+    protected int run(ServerClient client) throws ClientException, InterruptedException {
         DatabaseUrl url;
         FenceSettings settings;
         try {
             url = FenceOptions.url(urlText);
             settings = FenceSettings.defaults().withTable(table);
         } catch (IllegalArgumentException e) {
-            throw new ParameterException(commandLine, e.getMessage());
+            throw usage(e.getMessage());
         }
-        try (ServerClient client = server.open(); Connection connection = url.connect()) {
+        try (Connection connection = url.connect()) {
             Decision decision = complete(ParticipantDatabase.on(connection, url, settings.table()),
                     new TransactionLookup(client));
-            commandLine.getOut().println((decision == Decision.CONFIRM ? "Committed " : "Rolled back ") + name);
-            commandLine.getOut().flush();
-            return 0;
+            out().println((decision == Decision.CONFIRM ? "Committed " : "Rolled back ") + name);
+            return ExitCode.OK;
         } catch (OngoingException e) {
             throw new ClientException("another session is using " + name + "; run the command again");
         } catch (SQLException | IllegalStateException | IllegalArgumentException e) {

@@ -128,7 +128,7 @@ final class Reconciliation {
         try {
             new ReservationCheck(table, coordinator, grace, uniqueGids, reservations).run();
             held.read(table);
-            if (database.hidesRowsOf(name)) {
+            if (database.sql().hidesRowsOf(name)) {
                 reservations
                         .incomplete(database.url() + ": row security may hide rows of " + name + " from this user.");
             }

@@ -1,6 +1,7 @@
 package io.holdfast.cli.reconcile;
 
 import io.holdfast.api.Decision;
+import io.holdfast.cli.jdbc.Database;
 import io.holdfast.fence.internal.dialect.SqlDialect;
 import io.holdfast.fence.internal.state.BranchState;
 import io.holdfast.fence.internal.table.BarrierTable;
@@ -19,7 +20,6 @@ sealed interface ReservationTable {
 
     /** Each row costs a request to the coordinator. */
     int MAX_ROWS = 20_000;
-    int TIMEOUT_SECONDS = 60;
 
     /** What a table records about a branch. */
     record BranchRow(String branchId, BranchState state) {}
@@ -45,7 +45,7 @@ sealed interface ReservationTable {
     default List<BranchRow> rowsOf(String gid) throws SQLException {
         List<BranchRow> found = new ArrayList<>();
         try (Statement select = database().connection().createStatement()) {
-            select.setQueryTimeout(TIMEOUT_SECONDS);
+            select.setQueryTimeout(Database.QUERY_TIMEOUT_SECONDS);
             try (ResultSet rows = select.executeQuery(rowsSql(gid) + " limit " + MAX_ROWS)) {
                 while (rows.next()) {
                     found.add(new BranchRow(database().fence().id(rows.getString(1)),
@@ -61,7 +61,7 @@ sealed interface ReservationTable {
         List<OpenRow> open = new ArrayList<>();
         FenceTable ids = database().fence();
         try (Statement select = database().connection().createStatement()) {
-            select.setQueryTimeout(TIMEOUT_SECONDS);
+            select.setQueryTimeout(Database.QUERY_TIMEOUT_SECONDS);
             try (ResultSet rows = select.executeQuery(openRowsSql() + " limit " + MAX_ROWS)) {
                 while (rows.next()) {
                     open.add(new OpenRow(ids.id(rows.getString(1)), ids.id(rows.getString(2)),

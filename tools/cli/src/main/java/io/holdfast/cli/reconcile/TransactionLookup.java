@@ -1,26 +1,21 @@
 package io.holdfast.cli.reconcile;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Ids;
 import io.holdfast.api.State;
 import io.holdfast.cli.client.ClientException;
+import io.holdfast.cli.client.Pages;
+import io.holdfast.cli.client.Query;
 import io.holdfast.cli.client.ServerClient;
+import io.holdfast.cli.client.TransactionList;
 import io.holdfast.ingress.rest.WorkerEndpoints;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Predicate;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the transactions of database rows, and determines what it means if there is none. For one thread. */
 final class TransactionLookup {
-
-    private static final String TRANSACTIONS = "/api/v1/transactions";
-    /** Of 1,000 transactions each. */
-    private static final int MAX_PAGES = 200;
 
     private final ServerClient client;
     private final boolean seesAllTenants;
@@ -35,7 +30,7 @@ final class TransactionLookup {
             client.get(WorkerEndpoints.WORKERS);
             return true;
         } catch (ClientException e) {
-            if (e.code().equals(ErrorCode.FORBIDDEN.wireName())) {
+            if (e.hasCode(ErrorCode.FORBIDDEN)) {
                 return false;
             }
             throw e;
@@ -61,11 +56,11 @@ final class TransactionLookup {
     @Nullable
     StoredTransaction find(String gid) throws ClientException, InterruptedException {
         try {
-            return new StoredTransaction(client.get(TRANSACTIONS + "/~?gid=" + ServerClient.encoded(gid)),
+            return new StoredTransaction(client.get(new Query("/api/v1/transactions/~").with("gid", gid)),
                     seesAllTenants);
         } catch (ClientException e) {
-            if (e.code().equals(ErrorCode.NOT_FOUND.wireName())
-                    || e.code().equals(ErrorCode.INVALID.wireName()) && !Ids.gidProblem(gid).isEmpty()) {
+            if (e.hasCode(ErrorCode.NOT_FOUND)
+                    || e.hasCode(ErrorCode.INVALID) && !Ids.gidProblem(gid).isEmpty()) {
                 return null;
             }
             throw e;
@@ -74,30 +69,25 @@ final class TransactionLookup {
 
     /** The gids of the unfinished and the manually settled transactions. */
     List<String> unresolvedGids() throws ClientException, InterruptedException {
-        List<String> gids = list(state -> !state.isFinished(), "");
-        gids.addAll(list(state -> state == State.SETTLED_BY_HAND, ""));
+        List<String> gids = list(TransactionList.UNFINISHED);
+        gids.addAll(list(TransactionList.ALL.with("state", State.SETTLED_BY_HAND)));
         return gids;
     }
 
     /** The gids of the transactions that are held after a restore. */
     List<String> heldGids() throws ClientException, InterruptedException {
-        return list(state -> !state.isFinished(), "&heldAfterRestore=true");
+        return list(TransactionList.UNFINISHED.with("heldAfterRestore", true));
     }
 
-    private List<String> list(Predicate<State> states, String filter) throws ClientException, InterruptedException {
-        String query = TRANSACTIONS + "?limit=1000" + filter
-                + Stream.of(State.values()).filter(states).map(state -> "&state=" + state)
-                        .collect(Collectors.joining());
+    private List<String> list(Query query) throws ClientException, InterruptedException {
         List<String> gids = new ArrayList<>();
-        String cursor = "";
-        for (int pages = 0; pages < MAX_PAGES; pages++) {
-            JsonNode page = client.get(query + cursor);
-            page.path("transactions").forEach(transaction -> gids.add(transaction.path("gid").asText()));
-            if (!page.hasNonNull("nextCursor")) {
-                return gids;
-            }
-            cursor = "&cursor=" + ServerClient.encoded(page.path("nextCursor").asText());
+        Pages pages = new Pages(client, query);
+        while (pages.hasNext()) {
+            pages.next(Pages.MAX_SIZE).path("transactions").forEach(one -> gids.add(one.path("gid").asText()));
         }
-        throw new ClientException("the search for a gid did not end within " + MAX_PAGES + " pages of transactions");
+        if (!pages.isComplete()) {
+            throw new ClientException("there are too many transactions to read them all");
+        }
+        return gids;
     }
 }

@@ -1,6 +1,8 @@
 package io.holdfast.cli.seata;
 
+import io.holdfast.cli.jdbc.Database;
 import io.holdfast.cli.jdbc.DatabaseUrl;
+import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -20,7 +22,7 @@ final class BusinessDatabases {
     private List<String> nonAtDatabases = new ArrayList<>();
 
     @Option(names = "--undo-table", paramLabel = "TABLE", description = "The undo log table (default: undo_log, on PostgreSQL in every schema).")
-    private String undoTable = UndoLogs.DEFAULT_TABLE;
+    private String undoTable = XidTable.UNDO_LOG.name();
 
     @Option(names = "--fence-table", paramLabel = "TABLE", description = "The TCC fence table of every database (default: tcc_fence_log, where it exists).")
     private @Nullable String fenceTable;
@@ -30,9 +32,9 @@ final class BusinessDatabases {
         if (atUrls().size() + nonAtUrls().size() == 0) {
             throw new IllegalArgumentException("name every business database with --database or --non-at-database");
         }
-        Database.requireTableName("--undo-table", undoTable);
+        XidTable.requireName("--undo-table", undoTable);
         if (fenceTable != null) {
-            Database.requireTableName("--fence-table", fenceTable);
+            XidTable.requireName("--fence-table", fenceTable);
         }
     }
 
@@ -49,18 +51,28 @@ final class BusinessDatabases {
     }
 
     List<Finding> checkBranches() {
-        return inspect(database -> UndoLogs.check(database, undoTable),
-                database -> concat(FenceLogs.check(database, fenceTable), StateLogs.check(database),
+        return inspect(database -> XidTable.UNDO_LOG.checkAs(undoTable, database),
+                database -> concat(checkFence(database), XidTable.STATE_LOG.checkIfPresent(database),
                         List.of(PreparedBranches.check(database))));
     }
 
-    private List<Finding> inspect(Database.Inspection ofAt, Database.Inspection ofAny) {
+    /** A database need not have the default table. */
+    private List<Finding> checkFence(Database database) throws SQLException {
+        String table = fenceTableOrDefault();
+        if (fenceTable == null && !database.hasTable(table)) {
+            return List.of(new Finding(Finding.Status.NOTE,
+                    database.url() + ": there is no " + table + "; pass --fence-table if it has another name"));
+        }
+        return XidTable.FENCE_LOG.checkAs(table, database);
+    }
+
+    private List<Finding> inspect(Inspection ofAt, Inspection ofAny) {
         List<Finding> findings = new ArrayList<>();
         for (DatabaseUrl url : atUrls()) {
-            findings.addAll(Database.inspect(url, database -> concat(ofAt.of(database), ofAny.of(database))));
+            findings.addAll(Inspection.run(url, database -> concat(ofAt.of(database), ofAny.of(database))));
         }
         for (DatabaseUrl url : nonAtUrls()) {
-            findings.addAll(Database.inspect(url, ofAny));
+            findings.addAll(Inspection.run(url, ofAny));
         }
         return findings;
     }
@@ -70,7 +82,7 @@ final class BusinessDatabases {
     }
 
     private String fenceTableOrDefault() {
-        return Objects.requireNonNullElse(fenceTable, FenceLogs.DEFAULT_TABLE);
+        return Objects.requireNonNullElse(fenceTable, XidTable.FENCE_LOG.name());
     }
 
     private List<DatabaseUrl> atUrls() {

@@ -1,6 +1,6 @@
 package io.holdfast.cli.seata;
 
-import io.holdfast.cli.client.TerminalText;
+import io.holdfast.runtime.process.ShellText;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -39,6 +39,6 @@ record Finding(Status status, String text) {
     }
 
     String line() {
-        return String.format(Locale.ROOT, "%-8s%s", status, TerminalText.oneLine(text));
+        return String.format(Locale.ROOT, "%-8s%s", status, ShellText.oneLine(text));
     }
 }

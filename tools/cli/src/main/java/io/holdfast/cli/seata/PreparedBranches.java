@@ -2,6 +2,7 @@ package io.holdfast.cli.seata;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.holdfast.cli.jdbc.Database;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;

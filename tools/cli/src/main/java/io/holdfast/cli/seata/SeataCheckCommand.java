@@ -1,35 +1,34 @@
 package io.holdfast.cli.seata;
 
 import io.holdfast.api.internal.Durations;
+import io.holdfast.cli.client.BaseCommand;
 import io.holdfast.cli.client.ClientException;
 import io.holdfast.cli.client.ServerClient;
 import io.holdfast.cli.client.ServerOptions;
+import io.holdfast.cli.jdbc.Database;
 import io.holdfast.cli.jdbc.DatabaseUrl;
 import io.holdfast.cli.seata.Finding.Status;
 import java.io.PrintWriter;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** {@code holdfast seata check}. Read-only. */
-@Command(name = "check", mixinStandardHelpOptions = true, description = {
+@Command(name = "check", description = {
         "Checks whether Seata's clients can switch to the other coordinator.",
         "That requires an old coordinator that has finished all transactions and has stopped. Changes nothing."}, exitCodeListHeading = "%nExit codes:%n", exitCodeList = {
                 "0:safe to switch; with --before-stop, nothing is unfinished",
                 "1:not safe: something is unfinished, or an old server is running",
                 "2:invalid usage",
                 "3:unknown: a table, database or server could not be examined"})
-final class SeataCheckCommand implements Callable<Integer> {
+final class SeataCheckCommand extends BaseCommand {
 
     private static final String STORE_PASSWORD_VARIABLE = "HOLDFAST_SEATA_STORE_PASSWORD";
     /** Short, because the application is paused meanwhile. */
@@ -44,9 +43,6 @@ final class SeataCheckCommand implements Callable<Integer> {
     private interface Check {
         List<Finding> run() throws InterruptedException;
     }
-
-    @Spec
-    private @Nullable CommandSpec spec;
 
     @Mixin
     private ServerOptions server = new ServerOptions();
@@ -75,24 +71,23 @@ final class SeataCheckCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        CommandLine commandLine = Objects.requireNonNull(spec, "picocli sets the spec before it calls").commandLine();
         List<Check> checks;
         long deadlineNanos;
         try {
             checks = plan();
             deadlineNanos = System.nanoTime() + Durations.parse("--wait", waitText, Duration.ZERO, MAX_WAIT).toNanos();
         } catch (IllegalArgumentException e) {
-            throw new ParameterException(commandLine, e.getMessage());
+            throw usage(e.getMessage());
         }
         List<Finding> findings = run(checks);
         if (mustWait(findings, deadlineNanos)) {
-            commandLine.getErr().println("Waiting for up to " + waitText + ".");
+            err().println("Waiting for up to " + waitText + ".");
         }
         while (mustWait(findings, deadlineNanos)) {
             Thread.sleep(POLL_INTERVAL);
             findings = run(checks);
         }
-        return report(findings.stream().distinct().toList(), commandLine.getOut());
+        return report(findings.stream().distinct().toList(), out());
     }
 
     /** The servers come first: what is read after they have stopped cannot be outdated by a new branch. */
@@ -108,12 +103,20 @@ final class SeataCheckCommand implements Callable<Integer> {
         }
         if (storeUrl != null) {
             DatabaseUrl url = new DatabaseUrl("--seata-store", STORE_PASSWORD_VARIABLE, storeUrl);
-            SeataStore store = SeataStore
-                    .parse(Objects.requireNonNullElse(storeTables, "global_table,branch_table,lock_table"));
-            checks.add(() -> Database.inspect(url, store::check));
+            List<XidTable> tables = XidTable
+                    .ofServer(Objects.requireNonNullElse(storeTables, "global_table,branch_table,lock_table"));
+            checks.add(() -> Inspection.run(url, database -> checkStore(database, tables)));
         }
         checks.add(databases::checkBranches);
         return checks;
+    }
+
+    private static List<Finding> checkStore(Database database, List<XidTable> tables) throws SQLException {
+        List<Finding> findings = new ArrayList<>();
+        for (XidTable table : tables) {
+            findings.addAll(table.check(database));
+        }
+        return findings;
     }
 
     private void requireComplete() {
@@ -129,10 +132,10 @@ final class SeataCheckCommand implements Callable<Integer> {
 
     private List<Finding> checkHoldfast() throws InterruptedException {
         try (ServerClient client = server.open()) {
-            List<Finding> findings = new ArrayList<>(beforeStop
-                    ? List.of()
-                    : HoldfastNodes.checkStopped(client, oldServers.stream().distinct().count()));
-            findings.add(HoldfastTransactions.check(client));
+            HoldfastCluster holdfast = new HoldfastCluster(client);
+            List<Finding> findings = new ArrayList<>(
+                    beforeStop ? List.of() : holdfast.checkStopped(oldServers.stream().distinct().count()));
+            findings.add(holdfast.checkTransactions());
             return findings;
         } catch (ClientException e) {
             return List.of(new Finding(Status.ERROR, "Holdfast: " + e.getMessage()));
@@ -174,6 +177,6 @@ final class SeataCheckCommand implements Callable<Integer> {
         out.println(beforeStop
                 ? "No unfinished" + scope + " transactions. Stop the old coordinator, then check without --before-stop."
                 : "Safe to switch" + scope + " to " + (target == Target.SEATA ? "Seata." : "Holdfast."));
-        return CommandLine.ExitCode.OK;
+        return ExitCode.OK;
     }
 }

@@ -1,43 +1,33 @@
 package io.holdfast.cli.seata;
 
+import io.holdfast.cli.client.BaseCommand;
 import io.holdfast.cli.seata.Finding.Status;
 import java.util.List;
-import java.util.Objects;
-import java.util.concurrent.Callable;
-import org.jspecify.annotations.Nullable;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** {@code holdfast seata schema}. Read-only. */
-@Command(name = "schema", mixinStandardHelpOptions = true, description = {
+@Command(name = "schema", description = {
         "Finds the tables whose writes Seata's client fails to roll back, with any coordinator.",
         "This is advice: a switch does not depend on it. Changes nothing, but can scan each table once."}, exitCodeListHeading = "%nExit codes:%n", exitCodeList = {
                 "0:no known defect", "1:a table has a defect", "2:invalid usage",
                 "3:unknown: a table or database could not be examined"})
-final class SeataSchemaCommand implements Callable<Integer> {
-
-    @Spec
-    private @Nullable CommandSpec spec;
+final class SeataSchemaCommand extends BaseCommand {
 
     @Mixin
     private BusinessDatabases databases = new BusinessDatabases();
 
     @Override
     public Integer call() {
-        CommandLine commandLine = Objects.requireNonNull(spec, "picocli sets the spec before it calls").commandLine();
         try {
             databases.validate();
         } catch (IllegalArgumentException e) {
-            throw new ParameterException(commandLine, e.getMessage());
+            throw usage(e.getMessage());
         }
         List<Finding> findings = databases.checkSchemas();
-        findings.forEach(finding -> commandLine.getOut().println(finding.line()));
+        findings.forEach(finding -> out().println(finding.line()));
         Status worst = Finding.worst(findings);
-        commandLine.getOut().println(switch (worst) {
+        out().println(switch (worst) {
             case OK, NOTE -> "No table has a known defect. For those of statements, see docs/reference/seata.md.";
             case DEFECT, BLOCKED -> "These defects affect only the tables that branches write, and are the same on"
                     + " Seata's server. See docs/reference/seata.md.";

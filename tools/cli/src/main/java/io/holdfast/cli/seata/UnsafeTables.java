@@ -1,5 +1,6 @@
 package io.holdfast.cli.seata;
 
+import io.holdfast.cli.jdbc.Database;
 import io.holdfast.cli.seata.Finding.Status;
 import java.sql.SQLException;
 import java.util.ArrayList;

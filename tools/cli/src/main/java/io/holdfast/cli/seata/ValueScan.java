@@ -1,5 +1,6 @@
 package io.holdfast.cli.seata;
 
+import io.holdfast.cli.jdbc.Database;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;

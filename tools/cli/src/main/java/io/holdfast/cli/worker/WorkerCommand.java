@@ -3,6 +3,7 @@ package io.holdfast.cli.worker;
 import io.holdfast.admission.address.AddressGuard;
 import io.holdfast.admission.address.AllowList;
 import io.holdfast.admission.address.NameResolver;
+import io.holdfast.cli.client.BaseCommand;
 import io.holdfast.cli.client.ClientException;
 import io.holdfast.cli.client.ServersOptions;
 import io.holdfast.config.ConfigException;
@@ -15,35 +16,25 @@ import io.holdfast.runtime.process.StandardStreams;
 import io.holdfast.runtime.process.StopSignal;
 import io.holdfast.runtime.process.Version;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
-import java.io.PrintWriter;
 import java.net.URI;
 import java.util.List;
-import java.util.Objects;
-import java.util.concurrent.Callable;
 import javax.net.ssl.X509TrustManager;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** Runs a worker until it is stopped. Exit codes: 0 stopped, 1 it could not run, 2 usage. */
-@Command(name = "worker", description = "Runs a worker that calls participants on behalf of the coordinator.", mixinStandardHelpOptions = true)
-public final class WorkerCommand implements Callable<Integer> {
+@Command(name = "worker", description = "Runs a worker that calls participants on behalf of the coordinator.")
+public final class WorkerCommand extends BaseCommand {
 
     /** How long a stopping worker waits to report its results after its calls have ended or timed out. */
     public static final int DRAIN_MILLIS = 20_000;
 
     private static final Logger LOG = LoggerFactory.getLogger(WorkerCommand.class);
     private static final int MOST_SLOTS = 4_096;
-
-    @Spec
-    private @Nullable CommandSpec spec;
 
     @Mixin
     private ServersOptions servers = new ServersOptions();
@@ -66,9 +57,7 @@ public final class WorkerCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException, ClientException {
         StandardStreams.neverBlock();
-        if (slots < 1 || slots > MOST_SLOTS) {
-            throw usage("--slots " + slots + " is out of range; allowed: 1 to " + MOST_SLOTS);
-        }
+        requireRange("--slots", slots, 1, MOST_SLOTS);
         if (!name.matches("[!-~]{1,64}")) {
             throw usage("--name: expected 1 to 64 visible ASCII characters");
         }
@@ -78,7 +67,7 @@ public final class WorkerCommand implements Callable<Integer> {
             allowed = AllowList.parse(allow);
             discoveryConfig = registry.config(null);
         } catch (IllegalArgumentException | ConfigException e) {
-            throw usage(String.valueOf(e.getMessage()));
+            throw usage(e.getMessage());
         }
         List<URI> nodes = servers.uris();
         RenewedToken token = new RenewedToken(servers::token);
@@ -92,9 +81,7 @@ public final class WorkerCommand implements Callable<Integer> {
                 endWith(parentPid, stop);
             }
             worker.start();
-            PrintWriter out = commandLine().getOut();
-            out.println("holdfast " + Version.CURRENT + " worker " + name + " for " + nodes);
-            out.flush();
+            out().println("holdfast " + Version.CURRENT + " worker " + name + " for " + nodes);
             stop.await();
             LOG.info("stopping: no new calls are accepted");
             int left = worker.drain(DRAIN_MILLIS);
@@ -113,13 +100,5 @@ public final class WorkerCommand implements Callable<Integer> {
         } else {
             var unused = parent.onExit().thenRun(stop::tell);
         }
-    }
-
-    private ParameterException usage(String message) {
-        return new ParameterException(commandLine(), message);
-    }
-
-    private CommandLine commandLine() {
-        return Objects.requireNonNull(spec, "picocli sets the spec before it calls").commandLine();
     }
 }

@@ -2,6 +2,7 @@ package io.holdfast.cli.operator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.cli.client.StubServer;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

@@ -2,9 +2,6 @@ package io.holdfast.cli.seata;
 
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.nio.file.Path;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import picocli.CommandLine;
 
 /** One run of {@code holdfast seata}, with its standard output and error. */
@@ -21,15 +18,6 @@ record CheckRun(int code, String output) {
 
     static CheckRun ofSchema(String arguments) {
         return run("schema " + arguments, new StringWriter());
-    }
-
-    static CheckRun ofMachine(Path... files) {
-        return run("machines " + Stream.of(files).map(Path::toString).collect(Collectors.joining(" ")),
-                new StringWriter());
-    }
-
-    static CheckRun ofClasses(Path path) {
-        return run("classes " + path, new StringWriter());
     }
 
     private static CheckRun run(String arguments, StringWriter output) {
