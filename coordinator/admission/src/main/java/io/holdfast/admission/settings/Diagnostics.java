@@ -1,5 +1,6 @@
 package io.holdfast.admission.settings;
 
+import io.holdfast.config.YamlField;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -14,21 +15,17 @@ final class Diagnostics {
     }
 
     /** Returns false if a field of a newer version was skipped. */
-    boolean checkFields(Field map, String... allowed) {
-        boolean areKnown = true;
-        for (Field.Entry entry : map.entries().values()) {
-            if (!List.of(allowed).contains(entry.key().text())) {
-                if (!isNewerVersion) {
-                    throw entry.key().error("unknown field; allowed: " + String.join(", ", allowed));
-                }
-                warn(entry.key(), "skipped, because this release does not know the field");
-                areKnown = false;
-            }
+    boolean checkFields(YamlField map, String... allowed) {
+        if (!isNewerVersion) {
+            map.withKeys(allowed);
+            return true;
         }
-        return areKnown;
+        List<YamlField> unknown = map.unknownKeys(List.of(allowed));
+        unknown.forEach(key -> warn(key, "skipped, because this release does not know the field"));
+        return unknown.isEmpty();
     }
 
-    void warn(Field field, String problem) {
+    void warn(YamlField field, String problem) {
         warnings.add(field.describe(problem));
     }
 

@@ -2,6 +2,7 @@ package io.holdfast.admission.settings;
 
 import io.holdfast.admission.settings.FlowRule.ControlBehavior;
 import io.holdfast.admission.settings.FlowRule.Grade;
+import io.holdfast.config.YamlField;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -28,10 +29,10 @@ record FlowRuleSection(Set<String> tenants, Predicate<String> isCaller, Diagnost
     /** Sentinel also names URLs and methods. A rule that selects nothing gets a warning. */
     private static final Predicate<String> IS_SELECTOR = Pattern.compile("\\P{Cc}{1,512}").asMatchPredicate();
 
-    List<FlowRule> read(List<Field> entries) {
+    List<FlowRule> read(List<YamlField> entries) {
         Map<String, FlowRule> rules = new LinkedHashMap<>();
         List<FlowRule> longQueues = new ArrayList<>();
-        for (Field entry : entries) {
+        for (YamlField entry : entries) {
             FlowRule rule = rule(entry);
             FlowRule earlier = rules.put(rule.name(), rule);
             // Sentinel's dashboard repeats a rule for each machine.
@@ -48,7 +49,7 @@ record FlowRuleSection(Set<String> tenants, Predicate<String> isCaller, Diagnost
         return List.copyOf(rules.values());
     }
 
-    private static void requireCompatible(Field entry, FlowRule rule, FlowRule other) {
+    private static void requireCompatible(YamlField entry, FlowRule rule, FlowRule other) {
         if (!rule.equals(other) && rule.grade() == other.grade()
                 && overlap(rule, other)) {
             throw entry.error("the rules " + other.name() + " and " + rule.name()
@@ -71,7 +72,7 @@ record FlowRuleSection(Set<String> tenants, Predicate<String> isCaller, Diagnost
                         || apps.contains(FlowRule.OTHER_APP));
     }
 
-    private FlowRule rule(Field entry) {
+    private FlowRule rule(YamlField entry) {
         diagnostics.checkFields(entry, "resource", "limitApp", "grade", "count", "controlBehavior", "warmUpPeriodSec",
                 "maxQueueingTimeMs", "strategy", "refResource", "regex", "clusterMode", "clusterConfig", "id", "app",
                 "ip", "port", "gmtCreate", "gmtModified");
@@ -89,7 +90,7 @@ record FlowRuleSection(Set<String> tenants, Predicate<String> isCaller, Diagnost
             behavior = ControlBehavior.DEFAULT;
         }
         int minWarmUp = behavior.warmsUp() ? 1 : 0;
-        Field count = entry.required("count");
+        YamlField count = entry.required("count");
         return new FlowRule(
                 entry.required("resource").name(IS_SELECTOR, "a token name or \"*\""),
                 entry.nonEmpty("limitApp").map(field -> field.name(IS_SELECTOR, "a tenant, default or other"))
@@ -101,7 +102,7 @@ record FlowRuleSection(Set<String> tenants, Predicate<String> isCaller, Diagnost
                         .orElse(DEFAULT_QUEUEING_MILLIS));
     }
 
-    private void warnIfIneffective(Field entry, FlowRule rule) {
+    private void warnIfIneffective(YamlField entry, FlowRule rule) {
         ControlBehavior behavior = rule.controlBehavior();
         if (rule.warmUpPeriodSec() != DEFAULT_WARM_UP_SECONDS && rule.warmUpPeriodSec() > 0 && !behavior.warmsUp()) {
             diagnostics.warn(entry, "warmUpPeriodSec has no effect here; "
@@ -125,19 +126,19 @@ record FlowRuleSection(Set<String> tenants, Predicate<String> isCaller, Diagnost
         }
     }
 
-    private static void requireOneOf(Field entry, String name, String... allowed) {
-        Field field = entry.nonEmpty(name).orElse(null);
+    private static void requireOneOf(YamlField entry, String name, String... allowed) {
+        YamlField field = entry.nonEmpty(name).orElse(null);
         if (field != null && Arrays.stream(allowed).noneMatch(code(field)::equalsIgnoreCase)) {
             throw field.invalid(String.join(", ", allowed));
         }
     }
 
     /** In JSON, 1.0 and 1 are the same number. */
-    private static String code(Field field) {
+    private static String code(YamlField field) {
         return field.text().replaceFirst("\\.0$", "");
     }
 
-    private static <E extends Enum<E>> E constant(Field field, E[] byCode) {
+    private static <E extends Enum<E>> E constant(YamlField field, E[] byCode) {
         List<String> allowed = new ArrayList<>();
         for (int code = 0; code < byCode.length; code++) {
             if (field.text().equalsIgnoreCase(byCode[code].name()) || code(field).equals(Integer.toString(code))) {

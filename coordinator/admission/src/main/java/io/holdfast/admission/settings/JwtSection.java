@@ -1,6 +1,7 @@
 package io.holdfast.admission.settings;
 
 import io.holdfast.auth.Role;
+import io.holdfast.config.YamlField;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.HashMap;
@@ -19,22 +20,22 @@ final class JwtSection {
     private JwtSection() {
     }
 
-    static Optional<JwtSettings> read(Field jwt, boolean hasTenants, Diagnostics diagnostics) {
+    static Optional<JwtSettings> read(YamlField jwt, boolean hasTenants, Diagnostics diagnostics) {
         if (!diagnostics.checkFields(jwt, "issuer", "audience", "jwksUri", "roleClaim", "tenantClaim", "roles")) {
             diagnostics.warn(jwt, "JWTs are disabled, because an unknown field may restrict them");
             return Optional.empty();
         }
-        String tenantClaim = jwt.optional("tenantClaim").map(Field::text).orElse(null);
+        String tenantClaim = jwt.optional("tenantClaim").map(YamlField::text).orElse(null);
         if (hasTenants && tenantClaim == null) {
             diagnostics.warn(jwt, "without tenantClaim, every person has access to all tenants");
         }
         return Optional.of(new JwtSettings(jwt.required("issuer").text(), jwt.required("audience").text(),
                 url(jwt.required("jwksUri")),
-                jwt.optional("roleClaim").map(Field::text).orElse("role"), tenantClaim,
+                jwt.optional("roleClaim").map(YamlField::text).orElse("role"), tenantClaim,
                 jwt.optional("roles").map(JwtSection::roles).orElse(ROLES)));
     }
 
-    private static Map<String, Role> roles(Field map) {
+    private static Map<String, Role> roles(YamlField map) {
         Map<String, Role> roles = new HashMap<>();
         map.entries().forEach((value, entry) -> {
             Role role = ROLES.get(entry.value().text().toLowerCase(Locale.ROOT));
@@ -46,7 +47,7 @@ final class JwtSection {
         return roles;
     }
 
-    private static URI url(Field field) {
+    private static URI url(YamlField field) {
         try {
             URI url = new URI(field.text());
             if (url.getHost() != null && url.getUserInfo() == null

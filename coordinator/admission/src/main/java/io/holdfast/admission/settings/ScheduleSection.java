@@ -1,5 +1,6 @@
 package io.holdfast.admission.settings;
 
+import io.holdfast.config.YamlField;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -30,7 +31,7 @@ final class ScheduleSection {
     private ScheduleSection() {
     }
 
-    static ScheduleEntry read(Field entry, Diagnostics diagnostics) {
+    static ScheduleEntry read(YamlField entry, Diagnostics diagnostics) {
         diagnostics.checkFields(entry, "from", "to", "daily", "zone", "workers", "branch", "instances");
         ZoneId zone = zone(entry.required("zone"));
         TimeWindow window = hasInsteadOfPair(entry, "daily", "from", "to")
@@ -41,11 +42,11 @@ final class ScheduleSection {
         }
         return hasInsteadOfPair(entry, "workers", "branch", "instances")
                 ? new ScheduleEntry(window, null, entry.required("workers").integer(0, MAX_COUNT))
-                : new ScheduleEntry(window, entry.required("branch").branchName(),
+                : new ScheduleEntry(window, TokenSection.branchName(entry.required("branch")),
                         entry.required("instances").integer(0, MAX_COUNT));
     }
 
-    private static boolean hasInsteadOfPair(Field entry, String single, String first, String second) {
+    private static boolean hasInsteadOfPair(YamlField entry, String single, String first, String second) {
         Set<String> given = entry.entries().keySet();
         if (given.contains(single) == (given.contains(first) || given.contains(second))) {
             throw entry.error("needs either " + single + ", or " + first + " and " + second);
@@ -53,7 +54,7 @@ final class ScheduleSection {
         return given.contains(single);
     }
 
-    private static ZoneId zone(Field field) {
+    private static ZoneId zone(YamlField field) {
         try {
             return ZoneId.of(field.text());
         } catch (DateTimeException e) {
@@ -61,7 +62,7 @@ final class ScheduleSection {
         }
     }
 
-    private static TimeWindow once(Field entry, ZoneId zone) {
+    private static TimeWindow once(YamlField entry, ZoneId zone) {
         LocalDateTime from = dateTime(entry.required("from"));
         LocalDateTime to = dateTime(entry.required("to"));
         if (!to.isAfter(from)) {
@@ -70,7 +71,7 @@ final class ScheduleSection {
         return new TimeWindow.Once(from, to, zone);
     }
 
-    private static LocalDateTime dateTime(Field field) {
+    private static LocalDateTime dateTime(YamlField field) {
         Matcher parts = DATE_TIME.matcher(field.text());
         if (!parts.matches()) {
             throw field.invalid(DATE_TIME_SYNTAX);
@@ -83,7 +84,7 @@ final class ScheduleSection {
         }
     }
 
-    private static TimeWindow daily(Field field, ZoneId zone) {
+    private static TimeWindow daily(YamlField field, ZoneId zone) {
         Matcher parts = RANGE.matcher(field.text());
         if (!parts.matches()) {
             throw field.invalid(RANGE_SYNTAX);

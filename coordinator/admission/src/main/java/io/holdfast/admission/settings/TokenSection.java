@@ -3,9 +3,10 @@ package io.holdfast.admission.settings;
 import io.holdfast.api.internal.BranchAddress;
 import io.holdfast.auth.Principal;
 import io.holdfast.auth.Role;
+import io.holdfast.config.YamlField;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
@@ -33,9 +34,9 @@ final class TokenSection {
         this.diagnostics = diagnostics;
     }
 
-    Map<String, NamedToken> read(List<Field.Entry> entries) {
+    Map<String, NamedToken> read(Collection<YamlField.Entry> entries) {
         Map<String, NamedToken> tokens = new HashMap<>();
-        for (Field.Entry entry : entries) {
+        for (YamlField.Entry entry : entries) {
             String name = entry.key().name(IS_NAME, "1 to 64 characters A-Z a-z 0-9 _ . -");
             if (Principal.RESERVED_NAMES.contains(name)) {
                 throw entry.key().error("the name is reserved for the server; choose another one");
@@ -51,7 +52,7 @@ final class TokenSection {
     }
 
     /** A token without hashes keeps its reservations, so that no other service receives its calls. */
-    private NamedToken token(String name, Field token, boolean isEnabled) {
+    private NamedToken token(String name, YamlField token, boolean isEnabled) {
         Role role = Role.named(token.required("role").text().toLowerCase(Locale.ROOT));
         if (role == null) {
             throw token.required("role").invalid("service, worker, viewer, operator, admin");
@@ -63,20 +64,27 @@ final class TokenSection {
         return new NamedToken(name, role, tenant, isEnabled ? hashes(name, token.required("sha256")) : Set.of(),
                 branches(name, tenant, token),
                 token.optional("calls")
-                        .map(calls -> calls.list().stream().map(Field::branchName).collect(Collectors.toSet()))
+                        .map(calls -> calls.list().stream().map(TokenSection::branchName).collect(Collectors.toSet()))
                         .orElse(null),
-                token.listAt("topics").stream().map(Field::text).toList());
+                token.at("topics").list().stream().map(YamlField::text).toList());
     }
 
-    private static void requireRole(Field token, String field, boolean applies, String roles) {
+    static String branchName(YamlField field) {
+        return field.name(name -> {
+            BranchAddress address = BranchAddress.tryParse("branch:" + name);
+            return address != null && address.name().equals(name);
+        }, "a branch name of 1 to 64 characters a-z 0-9 . - that starts with a letter");
+    }
+
+    private static void requireRole(YamlField token, String field, boolean applies, String roles) {
         if (!applies && token.optional(field).isPresent()) {
             throw token.required(field).error("cannot restrict this role; allowed roles: " + roles);
         }
     }
 
-    private Set<String> hashes(String name, Field list) {
+    private Set<String> hashes(String name, YamlField list) {
         Set<String> hashes = new HashSet<>();
-        for (Field field : list.list()) {
+        for (YamlField field : list.list()) {
             String hash = field.text().toLowerCase(Locale.ROOT);
             if (!SHA256.matcher(hash).matches()) {
                 throw field.error("must be the token's SHA-256 as 64 hex digits, not the token itself");
@@ -96,10 +104,10 @@ final class TokenSection {
         return hashes;
     }
 
-    private Set<String> branches(String name, @Nullable String tenant, Field token) {
+    private Set<String> branches(String name, @Nullable String tenant, YamlField token) {
         Set<String> branches = new HashSet<>();
-        for (Field field : token.listAt("branches")) {
-            String branch = field.branchName();
+        for (YamlField field : token.at("branches").list()) {
+            String branch = branchName(field);
             if (branch.equals(BranchAddress.COMMIT_CHECK)) {
                 throw field.error(branch + " cannot be reserved, because every sender of messages offers it");
             }

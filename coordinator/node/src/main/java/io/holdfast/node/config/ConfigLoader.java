@@ -8,6 +8,7 @@ import io.holdfast.auth.AccessToken;
 import io.holdfast.auth.ListenAddress;
 import io.holdfast.auth.TrustedNetworks;
 import io.holdfast.config.ConfigException;
+import io.holdfast.config.YamlField;
 import io.holdfast.core.Limits;
 import io.holdfast.discovery.DiscoveryConfig;
 import io.holdfast.engine.EngineOptions.SnapshotOptions;
@@ -25,7 +26,6 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -35,17 +35,30 @@ public final class ConfigLoader {
 
     /** Text that only a shell would expand: here it would become the name of a directory. */
     private static final Pattern FOR_A_SHELL = Pattern.compile("~.*|.*\\$\\{.*|(.*/)?\\$[A-Za-z_(].*");
-    private static final String TYPOGRAPHIC_QUOTES = "\u201c\u201d\u201e\u2018\u2019\u201a\u00ab\u00bb";
+    /** Other YAML tools read these digits as a different number. */
+    private static final Pattern OCTAL = Pattern.compile("[+-]?0[0_]*[1-7]_*[0-7][0-7_]*");
 
-    private final Map<Setting, Given> settings = new EnumMap<>(Setting.class);
+    private final Map<Setting, YamlField> fields = new EnumMap<>(Setting.class);
+    private final Map<Setting, List<String>> settings = new EnumMap<>(Setting.class);
 
-    private ConfigLoader(Map<Setting, Given> file, Map<Setting, List<String>> options) {
-        settings.putAll(file);
-        options.forEach((setting, values) -> settings.put(setting, new Given(values, setting.instead())));
+    private ConfigLoader(Map<Setting, YamlField> file, Map<Setting, List<String>> options) {
+        file.forEach(this::put);
+        options.forEach((setting, values) -> put(setting, YamlField.of(setting.instead(), setting.key(), values)));
         // A token or token file from the command line replaces both of those in the file.
         if (options.containsKey(Setting.TOKEN) != options.containsKey(Setting.TOKEN_FILE)) {
             settings.remove(options.containsKey(Setting.TOKEN) ? Setting.TOKEN_FILE : Setting.TOKEN);
         }
+    }
+
+    private void put(Setting setting, YamlField field) {
+        List<YamlField> items = field.isList() ? field.list() : List.of(field);
+        for (YamlField item : items) {
+            if (setting.form() instanceof Form.Whole && !item.isString() && OCTAL.matcher(item.text()).matches()) {
+                throw item.error("YAML reads " + item.text() + " as octal; remove the leading 0");
+            }
+        }
+        fields.put(setting, field);
+        settings.put(setting, items.stream().map(YamlField::verbatim).toList());
     }
 
     /**
@@ -56,30 +69,12 @@ public final class ConfigLoader {
     public static ServerConfig load(@Nullable Path file, Map<Setting, List<String>> options) {
         ConfigLoader loader = new ConfigLoader(file == null ? Map.of() : ConfigFile.read(file), options);
         try {
-            loader.settings.forEach(ConfigLoader::requireVisible);
             return loader.build();
         } catch (ConfigException e) {
-            Given wrong = e.setting() == null ? null : loader.settings.get(e.setting());
-            throw wrong == null || wrong.from().isEmpty()
+            YamlField wrong = e.setting() == null ? null : loader.fields.get(e.setting());
+            throw wrong == null || wrong.location().isEmpty()
                     ? e
-                    : new ConfigException(wrong.from() + ": " + e.getMessage());
-        }
-    }
-
-    /** Text that is copied from a web page or a mail may contain invisible characters. */
-    private static void requireVisible(Setting setting, Given given) {
-        for (String value : given.values()) {
-            String invisible = TextFile.invisibleIn(value);
-            if (!invisible.isEmpty()) {
-                throw new ConfigException(
-                        setting.key() + " contains an invisible character (" + invisible + "); remove it",
-                        setting);
-            }
-            if (!value.isEmpty() && TYPOGRAPHIC_QUOTES.indexOf(value.charAt(0)) >= 0) {
-                throw new ConfigException(
-                        setting.key() + " begins with a typographic quote; allowed: \", ' or no quotes",
-                        setting);
-            }
+                    : new ConfigException(wrong.location() + ": " + e.getMessage());
         }
     }
 
@@ -124,8 +119,7 @@ public final class ConfigLoader {
     }
 
     private List<String> texts(Setting setting) {
-        Given given = settings.get(setting);
-        return given == null ? List.of() : given.values();
+        return settings.getOrDefault(setting, List.of());
     }
 
     private DispatchOptions dispatch() {
@@ -154,8 +148,7 @@ public final class ConfigLoader {
     }
 
     private List<String> allow() {
-        Given given = settings.get(Setting.ALLOW);
-        return given == null ? AllowList.LOOPBACK : given.values();
+        return settings.getOrDefault(Setting.ALLOW, AllowList.LOOPBACK);
     }
 
     private TrustedNetworks trusted() {
@@ -173,8 +166,7 @@ public final class ConfigLoader {
             return null;
         }
         return new ClusterConfig(text(Setting.CLUSTER_NODE),
-                Objects.requireNonNull(settings.get(Setting.CLUSTER_MEMBERS))
-                        .values().stream().map(ClusterConfig.Member::parse).toList(),
+                texts(Setting.CLUSTER_MEMBERS).stream().map(ClusterConfig.Member::parse).toList(),
                 tls);
     }
 
@@ -203,8 +195,8 @@ public final class ConfigLoader {
 
     /** Returns an optional value that errors must not quote. */
     private @Nullable String confidential(Setting setting) {
-        Given given = settings.get(setting);
-        if (given != null && given.values().size() != 1) {
+        List<String> given = settings.get(setting);
+        if (given != null && given.size() != 1) {
             throw ConfigException.of(setting, "[...]", "one value");
         }
         return given == null ? null : text(setting);
@@ -249,7 +241,7 @@ public final class ConfigLoader {
         }
         if (isHere) {
             return token(Setting.TOKEN, "",
-                    String.join("\n", Objects.requireNonNull(settings.get(Setting.TOKEN)).values()));
+                    String.join("\n", texts(Setting.TOKEN)));
         }
         if (!settings.containsKey(Setting.TOKEN_FILE)) {
             return null;
@@ -286,15 +278,14 @@ public final class ConfigLoader {
     }
 
     private String text(Setting setting) {
-        Given given = settings.get(setting);
+        List<String> given = settings.get(setting);
         if (given == null) {
             return setting.form().usual();
         }
-        List<String> values = given.values();
-        if (values.size() != 1 || values.getFirst().isBlank()) {
-            throw ConfigException.of(setting, values, "one value");
+        if (given.size() != 1) {
+            throw ConfigException.of(setting, given, "one value");
         }
-        return values.getFirst();
+        return given.getFirst();
     }
 
     private Path path(Setting setting) {

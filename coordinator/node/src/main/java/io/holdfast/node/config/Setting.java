@@ -9,7 +9,7 @@ import io.holdfast.engine.dispatch.DispatchOptions;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** Every setting: its key, its allowed values and its meaning. {@code docs/reference/configuration.md} is generated from it. */
 public enum Setting implements ConfigKey {
@@ -180,10 +180,6 @@ public enum Setting implements ConfigKey {
 
     private static final int SUGGESTIONS = 3;
 
-    /** Keys of earlier releases, which stay valid, with their present names. */
-    static final Map<String, String> EARLIER_KEYS = Map.of("store.cutBytes", "store.snapshotBytes",
-            "workers.local.least", "workers.local.min", "workers.local.most", "workers.local.max");
-
     private final String key;
     private final Form form;
     private final String meaning;
@@ -238,15 +234,12 @@ public enum Setting implements ConfigKey {
         return Arrays.stream(values()).anyMatch(setting -> setting.key.startsWith(key + "."));
     }
 
-    /** @throws ConfigException if there is none with this key */
-    static Setting of(String key) {
-        String today = EARLIER_KEYS.getOrDefault(key, key);
-        return Arrays.stream(values()).filter(setting -> setting.key.equals(today)).findFirst()
-                .orElseThrow(() -> new ConfigException(
-                        "unknown key " + key + "; the nearest valid keys are " + String.join(", ", nearest(key))));
+    static @Nullable Setting find(String key) {
+        return Arrays.stream(values()).filter(setting -> setting.key.equals(key)).findFirst().orElse(null);
     }
 
-    private static List<String> nearest(String unknown) {
+    /** Returns the keys that a misspelled key most likely means. */
+    static List<String> nearest(String unknown) {
         return Arrays.stream(values()).map(Setting::key)
                 .sorted(Comparator.comparingInt(key -> distance(unknown, key))).limit(SUGGESTIONS).toList();
     }

@@ -31,35 +31,6 @@ class ConfigLoaderTest {
     Path directory;
 
     @Test
-    void keysOfEarlierReleasesGoOnWorking() throws Exception {
-        assertThat(load("store:\n  cutBytes: 70000\n", Map.of()).snapshots().snapshotBytes()).isEqualTo(70_000);
-        assertThatThrownBy(() -> load("store:\n  cutBytes: 70000\n  snapshotBytes: 80000\n", Map.of()))
-                .hasMessageContaining("keep only store.snapshotBytes");
-    }
-
-    @ParameterizedTest
-    @CsvSource(delimiter = '|', value = {"min: 2, max: 8", "least: 2, most: 8", "least: 2, max: 8",
-            "min: 2, least: 2, most: 8, max: 8"})
-    void workerLimitsAcceptPrimaryKeysAndAliases(String keys) throws IOException {
-        assertThat(load("workers.local: {" + keys + "}", Map.of()).workers())
-                .isEqualTo(new WorkersConfig(false, 2, 8, WorkersConfig.DEFAULT_SLOTS, false, 1, 0));
-    }
-
-    @ParameterizedTest
-    @CsvSource({"min, least", "least, min", "max, most", "most, max"})
-    void aliasWithADifferentValueIsRejected(String first, String second) {
-        assertThatThrownBy(() -> load("workers.local:\n  " + first + ": 2\n  " + second + ": 3\n", Map.of()))
-                .isInstanceOf(ConfigException.class).hasMessageContainingAll("conflicts", "line 2", "line 3",
-                        "workers.local." + first, "workers.local." + second);
-    }
-
-    @Test
-    void invalidValueOfAnAliasNamesTheAlias() {
-        assertThatThrownBy(() -> load("workers.local.most: 65", Map.of()))
-                .hasMessageContainingAll("line 1 (workers.local.most)", "workers.local.max=65");
-    }
-
-    @Test
     void theSecondPortIsAnotherOne() throws Exception {
         assertThat(load("dtm:\n  grpcPort: 36790\n", Map.of()).dtmGrpcPort()).isEqualTo(36_790);
         assertThatThrownBy(() -> load("port: 36790\ndtm.grpcPort: 36790\n", Map.of()))
@@ -146,13 +117,14 @@ class ConfigLoaderTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            prot: 1                        | unknown key prot; the nearest valid keys are port
+            prot: 1                        | prot: unknown key; the nearest valid keys are port
+            limit: {maxBranches: 1}        | limit.maxBranches: unknown key; the nearest valid keys are limits.maxBranches
             maxUnfinished: 1               | limits.maxUnfinished
-            limits: {maxUnfinishd: 1}      | unknown key limits.maxUnfinishd; the nearest valid keys are limits.maxUnfinished
+            limits: {maxUnfinishd: 1}      | limits.maxUnfinishd: unknown key; the nearest valid keys are limits.maxUnfinished
             port: 65536                    | port=65536 is not allowed; allowed: a whole number from 0 to 65535
             port: many                     | port=many is not allowed; allowed: a whole number
             port: [1, 2]                   | port=[1, 2] is not allowed; allowed: one value
-            allow: [[1]]                   | allow contains a nested list or map
+            allow: [[1]]                   | allow[0]: is a list or a map
             allow: [10.0.0.0/99]           | allow=10.0.0.0/99 is not allowed; allowed: a prefix length from 0 to 32
             listen: 0.0.0.0                | listen=0.0.0.0 is not allowed; allowed: a loopback address, unless a token
             listen: no.such.host.invalid   | listen=no.such.host.invalid is not allowed; allowed: an address
@@ -172,32 +144,32 @@ class ConfigLoaderTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            port: 1§port: 2                                 | line 2: port is set twice
-            limits.maxFinished: 10000§limits: {maxFinished: 20000} | line 2: limits.maxFinished is set twice, first at
-            limits: {maxBranches: 5}§limits: {maxFinished: 20000}  | line 2: limits is set twice
-            data: ~                                         | line 1: data has no value
-            data: null                                      | line 1: data has no value
-            allow:§  - a§  -                                | line 3: allow has no value
+            port: 1§port: 2                                 | line 2: port: is set twice
+            limits.maxFinished: 10000§limits: {maxFinished: 20000} | line 2: limits.maxFinished: is set twice, first at
+            limits: {maxBranches: 5}§limits: {maxFinished: 20000}  | line 2: limits: is set twice
+            data: ~                                         | line 1: data: has no value
+            data: null                                      | line 1: data: has no value
+            allow:§  - a§  -                                | line 3: allow[1]: has no value
             data: ~/holdfast                                | line 1: data=~/holdfast is not allowed; allowed: a literal path
             'data: ${HOME}/holdfast'                        | line 1: data=${HOME}/holdfast is not allowed
             data: $HOME/holdfast                            | line 1: data=$HOME/holdfast is not allowed
             backup: {directory: /mnt/$USER/x}               | line 1: backup.directory=/mnt/$USER/x is not allowed
-            data: !env HOLDFAST_DATA                        | line 1: data has the unsupported YAML tag !env
-            data: a\u00a0b                                  | line 1: data contains an invisible character (U+00A0)
-            data: “/data”                                   | line 1: data begins with a typographic quote
+            data: !env HOLDFAST_DATA                        | line 1: data: has a YAML tag
+            data: a\u00a0b                                  | line 1: data: contains an invisible character (U+00A0)
+            data: “/data”                                   | line 1: data: begins with a typographic quote
             data: a§---§port: 1                             | line 3: a second document begins here
-            port: 010                                       | line 1: port=010 is not allowed, because YAML reads it as octal
+            port: 010                                       | line 1: port: YAML reads 010 as octal
             port: 1e-3                                      | line 1: port=1e-3 is not allowed; allowed: a whole number from 0 to 65535
             port: 1_000 B                                   | line 1: port=1_000 B is not allowed
             drainMillis: 1M                                 | line 1: drainMillis=1M is not allowed; allowed: a whole number from 0 to 600000 (milliseconds)
             drainMillis: 11min                              | line 1: drainMillis=11min is not allowed
             store: {minFreeBytes: 99999999999 TB}           | line 1: store.minFreeBytes=99999999999 TB is not allowed
-            limits: 5                                       | line 1: limits is a section and cannot have a value
-            port:80                                         | line 1: the file must be a map of KEY: VALUE pairs
+            limits: 5                                       | line 1: limits: must be a map
+            port:80                                         | line 1: must be a map of KEY: VALUE pairs
             data: a§§limits:§\tmaxFinished: 1               | line 4 is not valid YAML
-            data: a§port\u00a0: 1                           | line 2: the key contains an invisible character (U+00A0)
+            data: a§port\u00a0: 1                           | line 2: a key: contains an invisible character (U+00A0)
             data: a§limits:\u00a0§  maxFinished: 10000     | line 3 is not valid YAML: could not find expected ':'; an invisible character (U+00A0) precedes the error
-            {a: 1}: 5                                       | line 1: expected a key, but found a list or a map
+            {a: 1}: 5                                       | line 1: a key: is a list or a map
             """)
     void whatCouldBeMisreadIsRefusedWithItsLine(String yaml, String says) {
         assertThatThrownBy(() -> load(yaml.replace('§', '\n'), Map.of())).isInstanceOf(ConfigException.class)

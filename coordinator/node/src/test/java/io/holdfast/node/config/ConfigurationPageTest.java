@@ -10,7 +10,6 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -70,16 +69,6 @@ class ConfigurationPageTest {
             |---|---|---|---|---|---|
             """;
 
-    private static final String ALIASES = """
-
-            ## Aliases
-
-            These older keys are still accepted. Setting a key and its alias to different values is an error.
-
-            | Alias | Key |
-            |---|---|
-            """;
-
     @TempDir
     @SuppressWarnings("NullAway.Init") // set by JUnit
     private Path directory;
@@ -126,9 +115,6 @@ class ConfigurationPageTest {
                     .append(allowed(setting.form())).append(" | ").append(code(setting.instead())).append(" | ")
                     .append(setting.meaning()).append(" |\n");
         }
-        page.append(ALIASES);
-        new TreeMap<>(Setting.EARLIER_KEYS)
-                .forEach((alias, key) -> page.append("| " + code(alias) + " | " + code(key) + " |\n"));
         return page.toString();
     }
 

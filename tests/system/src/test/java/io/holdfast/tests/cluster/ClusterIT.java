@@ -145,7 +145,7 @@ class ClusterIT {
     @Tag("nightly")
     void aNodeThatIsTooFarBehindTakesOverTheStoreOfItsLeader() throws Exception {
         // As small as can be, so that the log is released soon.
-        String smallSnapshots = "store:\n  cutBytes: 65536\nlimits:\n  maxLiveBytes: 1048576\n";
+        String smallSnapshots = "store:\n  snapshotBytes: 65536\nlimits:\n  maxLiveBytes: 1048576\n";
         try (ServerGroup group = new ServerGroup(directory, 3, smallSnapshots);
                 Crowd crowd = new Crowd(group.urls(), CLIENTS, SEED, Kept.FOR_EVER)) {
             int away = (group.awaitLeader() + 1) % 3;

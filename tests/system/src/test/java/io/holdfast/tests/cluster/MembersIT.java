@@ -125,7 +125,7 @@ class MembersIT {
     @Tag("nightly")
     void aGroupGrowsToFiveAndAllItBeganWithAreReplaced() throws Exception {
         // As small as can be, so that logs are released and new nodes need snapshots.
-        String smallSnapshots = "store:\n  cutBytes: 65536\nlimits:\n  maxLiveBytes: 1048576\n";
+        String smallSnapshots = "store:\n  snapshotBytes: 65536\nlimits:\n  maxLiveBytes: 1048576\n";
         try (ServerGroup group = new ServerGroup(directory, 3, 5, smallSnapshots);
                 Crowd crowd = new Crowd(group.urls(), CLIENTS, SEED, Kept.FOR_EVER)) {
             List<Integer> members = new ArrayList<>(List.of(0, 1, 2));
