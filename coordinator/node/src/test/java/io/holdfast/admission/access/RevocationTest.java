@@ -54,7 +54,6 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("extended")
 class RevocationTest {
 
     private static final Duration LIMIT = Duration.ofSeconds(2);
@@ -165,6 +164,7 @@ class RevocationTest {
     }
 
     @Test
+    @Tag("extended")
     void withdrawingASigningKeyClosesItsStreamsAndNoOthers() throws Exception {
         ECKey withdrawn = new ECKeyGenerator(Curve.P_256).keyID("withdrawn").generate();
         ECKey kept = new ECKeyGenerator(Curve.P_256).keyID("kept").generate();

@@ -19,7 +19,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -76,7 +75,6 @@ class DtmClientsIT {
     }
 
     @Test
-    @Tag("extended")
     void python() throws Exception {
         Python python = Components.python("pip");
         ClientProgram program = new ClientProgram(place);
@@ -91,7 +89,6 @@ class DtmClientsIT {
     }
 
     @Test
-    @Tag("nightly")
     void go() throws Exception {
         ClientProgram program = new ClientProgram(place);
         program.buildGo("caller", "caller");
