@@ -8,7 +8,7 @@
 # Exclusions are in scripts/config/api-exclusions.txt. Exit codes: 0 compatible, 1 incompatible, 2 usage, 3 a build or download failed.
 set -uo pipefail
 
-baseline=810500f5
+baseline=a7d6b17a
 japicmp_version=0.26.2
 
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd -P)
@@ -38,7 +38,7 @@ newest() {
     echo "$result"
 }
 
-mapfile -t libraries < <(git show "$baseline:bom/pom.xml" | bom_libraries)
+mapfile -t libraries < <(git show "$baseline:sdk/bom/pom.xml" | bom_libraries)
 if [ ${#libraries[@]} -eq 0 ]; then
     echo "api-compatibility: cannot read the BOM of $baseline. In a shallow clone, run: git fetch --unshallow" >&2
     exit 3
@@ -58,14 +58,14 @@ if [ ! -f "$japicmp" ]; then
 fi
 
 exclusions=$(grep -vE '^(#|$)' scripts/config/api-exclusions.txt | paste -sd ';')
-old_classpath=$(printf ':%s' "$earlier"/*/target/quick/*.jar)
+old_classpath=$(printf ':%s' "$earlier"/*/*/target/quick/*.jar)
 new_classpath=$(printf ':%s' ./*/*/"$output"/*.jar)
 status=0
 for library in "${libraries[@]}"; do
     # Do not use --only-incompatible: it discards source incompatibilities before they are counted.
     # Third-party supertypes are not on the class path; those of Holdfast must be. That option goes last, or japicmp hangs.
     if report=$("$JAVA_HOME/bin/java" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -jar "$japicmp" \
-        --old "$(newest "$earlier"/*/target/quick/"$library"-[0-9]*.jar)" --old-classpath "${old_classpath#:}" \
+        --old "$(newest "$earlier"/*/*/target/quick/"$library"-[0-9]*.jar)" --old-classpath "${old_classpath#:}" \
         --new "$(newest ./*/*/"$output"/"$library"-[0-9]*.jar)" --new-classpath "${new_classpath#:}" \
         --exclude "$exclusions" --only-modified --error-on-binary-incompatibility --error-on-source-incompatibility \
         --ignore-missing-classes-by-regex '(?!io\.holdfast\.).*' 2>&1); then
