@@ -27,8 +27,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("extended")
 class PythonClientIT {
 
-    private static final Path GENERATOR = Path.of(System.getProperty("holdfast.root", "../.."), "tests/system/target",
-            "openapi-generator-cli.jar");
+    private static final Path GENERATOR = Path.of(System.getProperty("holdfast.root", "../.."), "tests/system",
+            System.getProperty("holdfast.target", "target"), "openapi-generator-cli.jar");
     private static final Duration LIMIT = Duration.ofSeconds(120);
     private static final String AENUM = "from aenum import Enum, no_arg";
     /** What the generated code imports. */

@@ -1,7 +1,6 @@
 package io.holdfast.tests.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Empty;
@@ -116,9 +115,7 @@ class ProxyPageIT {
     }
 
     private void through(String... proxy) throws Exception {
-        assumeTrue(Pattern.compile(":").splitAsStream(System.getenv().getOrDefault("PATH", ""))
-                .anyMatch(folder -> Files.isExecutable(Path.of(folder, proxy[0]))),
-                proxy[0] + " is not on the PATH: with it this test tries its configuration");
+        proxy[0] = Components.required("install the package of that name", proxy[0]).toString();
         Path output = place.resolve("proxy.log");
         Process running = new ProcessBuilder(proxy).redirectErrorStream(true).redirectOutput(output.toFile()).start();
         ServerProcess.neverOutlives(running);

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * unfinished at the end or forgotten too early, no branch is both confirmed and cancelled, and every start succeeds.
  * <p>
  * {@code -Dholdfast.kills=N} kills per seed (2 anywhere, 2 at snapshots); {@code -Dholdfast.seeds=A-B} (a random one);
- * {@code -Dholdfast.crash.aim=ANYWHERE} or {@code CUTS} (both); {@code -Dholdfast.crash.state=FILE} remembers the seeds that are
+ * {@code -Dholdfast.crash.aim=ANYWHERE} or {@code SNAPSHOTS} (both); {@code -Dholdfast.crash.state=FILE} remembers the seeds that are
  * done and leaves them out: scripts/crash-500.sh uses it.
  */
 class SigkillIT {

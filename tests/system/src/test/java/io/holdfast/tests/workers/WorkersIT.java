@@ -27,11 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Workers that really die, stand still, come and go.
- * <p>
- * {@code -Dholdfast.longWorkers=true} adds what takes minutes: two workers, eight, and two again.
- */
+/** Workers that really die, stand still, come and go. */
 @Tag("extended")
 class WorkersIT {
 

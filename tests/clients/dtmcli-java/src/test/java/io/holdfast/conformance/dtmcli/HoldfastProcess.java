@@ -76,7 +76,8 @@ final class HoldfastProcess implements AutoCloseable {
     }
 
     private static Path libraries() {
-        Path libraries = Path.of(System.getProperty("holdfast.root"), "tools/cli/target", "holdfast", "lib");
+        Path libraries = Path.of(System.getProperty("holdfast.root"), "tools/cli",
+                System.getProperty("holdfast.target", "target"), "holdfast", "lib");
         if (!Files.isDirectory(libraries)) {
             throw new IllegalStateException("there is no packaged server in " + libraries
                     + ": build it with 'mvn -pl :holdfast-cli -am package', or run 'mvn verify', which does so on its way here");
