@@ -12,7 +12,6 @@ root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd -P)
 seeds=${CRASH_SEEDS:-1-20}
 kills=${CRASH_KILLS:-25}
 aim=${CRASH_AIM:-ANYWHERE}
-[ "$aim" != CUTS ] || aim=SNAPSHOTS # its former name
 state=${1:-$root/target/crash-500-$aim.state}
 case $state in
 /*) ;;
@@ -29,8 +28,6 @@ esac
 }
 wanted=$((${seeds#*-} - ${seeds%-*} + 1))
 
-JAVA_HOME=$("$root/tools/cli/src/main/dist/bin/find-java") || exit
-export JAVA_HOME
 mkdir -p "$(dirname "$state")" || exit 1
 touch "$state" || exit 1
 
@@ -47,10 +44,8 @@ other=$(awk -v kills="kills=$kills" 'NF && $2 != kills' "$state" | wc -l)
 }
 
 echo "crash-500: $(passed | wc -l) of $wanted seeds already passed"
-# shellcheck disable=SC2086 # several arguments in one variable
-(cd "$root" && mvn -B -q -ntp ${HOLDFAST_MAVEN_ARGS:-} -Pnightly -pl :holdfast-tests -am verify -Dtest=SigkillIT \
-    -Dsurefire.failIfNoSpecifiedTests=false \
-    "-Dholdfast.kills=$kills" "-Dholdfast.crash.aim=$aim" "-Dholdfast.seeds=$seeds" "-Dholdfast.crash.state=$state")
+"$root/scripts/run-tests.sh" tests/system SigkillIT -q \
+    "-Dholdfast.kills=$kills" "-Dholdfast.crash.aim=$aim" "-Dholdfast.seeds=$seeds" "-Dholdfast.crash.state=$state"
 code=$?
 
 passed

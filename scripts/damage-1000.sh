@@ -15,8 +15,4 @@ damages=${DAMAGES:-1000}
     exit 2
 }
 
-JAVA_HOME=$("$root/tools/cli/src/main/dist/bin/find-java") || exit
-export JAVA_HOME
-# shellcheck disable=SC2086 # several arguments in one variable
-(cd "$root" && mvn -B -q -ntp ${HOLDFAST_MAVEN_ARGS:-} -Pnightly -pl :holdfast-tests -am verify -Dtest=DamageIT \
-    -Dsurefire.failIfNoSpecifiedTests=false "-Dholdfast.damages=$damages" "-Dholdfast.seed=$seed") || exit 1
+exec "$root/scripts/run-tests.sh" tests/system DamageIT -q "-Dholdfast.damages=$damages" "-Dholdfast.seed=$seed"

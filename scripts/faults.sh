@@ -28,8 +28,6 @@ wanted=$((${seeds#*-} - ${seeds%-*} + 1))
     exit 3
 }
 
-JAVA_HOME=$("$root/tools/cli/src/main/dist/bin/find-java") || exit
-export JAVA_HOME
 mkdir -p "$(dirname "$state")" || exit 1
 touch "$state" || exit 1
 
@@ -41,10 +39,8 @@ passed() {
 
 echo "faults: $(passed | wc -l) of $wanted seeds already passed"
 # Whatever is missing fails, because a seed that was skipped has not passed.
-# shellcheck disable=SC2086 # several arguments in one variable
-(cd "$root" && HOLDFAST_REQUIRE_ALL=1 mvn -B -q -ntp ${HOLDFAST_MAVEN_ARGS:-} -Pnightly -pl :holdfast-tests -am verify -Dtest=FaultsIT \
-    -Dsurefire.failIfNoSpecifiedTests=false \
-    "-Dholdfast.seeds=$seeds" "-Dholdfast.faultSeconds=$seconds" "-Dholdfast.faultState=$state")
+HOLDFAST_REQUIRE_ALL=1 "$root/scripts/run-tests.sh" tests/system FaultsIT -q \
+    "-Dholdfast.seeds=$seeds" "-Dholdfast.faultSeconds=$seconds" "-Dholdfast.faultState=$state"
 code=$?
 
 passed

@@ -20,7 +20,7 @@ for pair in "${drivers[@]}"; do
   echo "fence-databases: MariaDB's driver $mariadb, MySQL's driver $mysql"
   # Each run begins with an empty database, because all use the same ids.
   url="jdbc:mysql://127.0.0.1:${MYSQL_PORT:?}/fence_${mysql//./_}?user=root&createDatabaseIfNotExist=true&sslMode=DISABLED&allowPublicKeyRetrieval=true"
-  mvn -B -ntp -q -Dtests.without.tag=nightly -pl :holdfast-fence -am verify -Dtest='Fence*IT,XaIT' -Dsurefire.failIfNoSpecifiedTests=false \
+  scripts/run-tests.sh sdk/fence 'Fence*IT,XaIT' -q -Dtests.without.tag=nightly \
     -Dmariadb.version="$mariadb" -Dmysql.version="$mysql" -Dholdfast.mysqlUrl="$url" "$@" || exit 1
 done
 echo "fence-databases: all passed"

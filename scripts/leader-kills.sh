@@ -17,10 +17,6 @@ seed=${LEADER_KILLS_SEED:-$RANDOM}
     exit 2
 }
 
-JAVA_HOME=$("$root/tools/cli/src/main/dist/bin/find-java") || exit
-export JAVA_HOME
-# shellcheck disable=SC2086 # several arguments in one variable
-(cd "$root" && mvn -B -q -ntp ${HOLDFAST_MAVEN_ARGS:-} -pl :holdfast-tests -am verify \
-    '-Dtest=ClusterIT#whatWasAcknowledgedOutlivesItsLeader' -Dsurefire.failIfNoSpecifiedTests=false \
+exec "$root/scripts/run-tests.sh" tests/system 'ClusterIT#whatWasAcknowledgedOutlivesItsLeader' -q \
     "-Dholdfast.leaderKills=$((minutes * 60 / seconds))" "-Dholdfast.leaderKillMillis=$((seconds * 1000))" \
-    -Dholdfast.clusterClients=8 "-Dholdfast.seed=$seed") || exit 1
+    -Dholdfast.clusterClients=8 "-Dholdfast.seed=$seed"

@@ -9,16 +9,14 @@ set -u
 
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd -P)
 cd "$root" || exit 3
-JAVA_HOME=$(tools/cli/src/main/dist/bin/find-java) || exit
-export JAVA_HOME HOLDFAST_REQUIRE_ALL=1
+export HOLDFAST_REQUIRE_ALL=1
 unshare --net ip link set lo up || {
     echo "seata-benchmark: cannot create a network namespace; run as root, with unshare and ip" >&2
     exit 3
 }
 
-read -ra extra <<<"${HOLDFAST_MAVEN_ARGS:-}"
-maven=(mvn -B -q -ntp "${extra[@]}" -P 'nightly,!checked' -Dspotless.check.skip -Dholdfast.target=target/nightly-build -Dholdfast.seata=2.6.0
-    -pl tests/clients/seata -am verify -Dsurefire.failIfNoSpecifiedTests=false '-Dholdfast.jvmOptions=-Xmx1g -XX:+UseParallelGC')
-"${maven[@]}" '-Dtest=SeataBenchmark#downloadLibraries' >&2 || exit 1
-unshare --net bash -c 'ip link set lo up && exec "$@"' - "${maven[@]}" --offline '-Dtest=SeataBenchmark#compare' >&2 || exit 1
+options=(-q -Dholdfast.seata=2.6.0 '-Dholdfast.jvmOptions=-Xmx1g -XX:+UseParallelGC')
+scripts/run-tests.sh tests/clients/seata 'SeataBenchmark#downloadLibraries' "${options[@]}" >&2 || exit 1
+unshare --net bash -c 'ip link set lo up && exec "$@"' - \
+    scripts/run-tests.sh tests/clients/seata 'SeataBenchmark#compare' "${options[@]}" --offline >&2 || exit 1
 cat tests/clients/seata/target/nightly-build/seata-benchmark.md

@@ -3,12 +3,13 @@
 #
 #   scripts/with-mysql.sh COMMAND [ARGUMENT...]
 #
-# The server is the mysqld on the PATH, or comes from conda-forge by micromamba into target/mysql. MYSQL_PORT also selects the port.
+# The server is the mysqld on the PATH, or comes from conda-forge by micromamba into target/mysql. It takes a free port unless MYSQL_PORT is set.
 # Exit codes: that of the command, or 3 if the server does not start.
 set -euo pipefail
 
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
-export MYSQL_PORT=${MYSQL_PORT:-23307}
+MYSQL_PORT=${MYSQL_PORT:-$(python3 -c 'import socket; print(socket.create_server(("127.0.0.1", 0)).getsockname()[1])')}
+export MYSQL_PORT
 
 # MariaDB installs its server under that name too.
 if command -v mysqld >/dev/null && [[ $(mysqld --version) != *MariaDB* ]]; then

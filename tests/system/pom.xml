@@ -9,6 +9,7 @@
   </parent>
   <artifactId>holdfast-tests</artifactId>
   <description>Architecture rules and tests on real processes</description>
+  <properties><tests.forks>3</tests.forks></properties>
   <dependencies>
     <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-node</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-examples</artifactId><scope>test</scope></dependency>
@@ -51,13 +52,12 @@
         <executions>
           <execution><id>default-test</id>
             <configuration>
-              <forkCount>3</forkCount>
               <!-- The longest ones first. -->
               <runOrder>reversealphabetical</runOrder>
               <excludedGroups>alone | ${tests.without.tag}</excludedGroups>
             </configuration></execution>
           <execution><id>alone</id><phase>test</phase><goals><goal>test</goal></goals>
-            <configuration><groups>alone</groups></configuration></execution>
+            <configuration><forkCount>1</forkCount><groups>alone</groups></configuration></execution>
         </executions>
       </plugin>
       <plugin>
