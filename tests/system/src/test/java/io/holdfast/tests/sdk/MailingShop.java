@@ -83,7 +83,7 @@ public final class MailingShop {
         Holdfast holdfast = Holdfast.connect(Map.of("holdfast.server", arguments[1]));
         DataSource pool = EmbeddedShop.pool(arguments[0]);
         Fence fence = Fence.local(pool, FenceSettings.defaults().withCreate(Create.ALWAYS));
-        Mail mail = AnyRelease.register(holdfast, Mail.class, new Post(Fence.joining(pool)), fence);
+        Mail mail = holdfast.register(Mail.class, new Post(Fence.joining(pool)), fence);
         Messages messages = holdfast.messages(fence);
         System.out.println("open");
         AtomicLong orders = new AtomicLong(Long.parseLong(arguments[2]));

@@ -83,7 +83,7 @@ public final class TravelAgency {
     public static void main(String[] arguments) throws Exception {
         Holdfast holdfast = Holdfast.connect(Map.of("holdfast.server", arguments[1]));
         DataSource pool = EmbeddedShop.pool(arguments[0]);
-        AnyRelease.register(holdfast, Trips.class, new Agency(Fence.joining(pool)),
+        holdfast.register(Trips.class, new Agency(Fence.joining(pool)),
                 Fence.steps(pool, FenceSettings.defaults().withCreate(Create.ALWAYS)));
         System.out.println("open");
         Thread.currentThread().join();

@@ -64,8 +64,8 @@ public final class XaBank {
         FenceSettings settings = FenceSettings.defaults().withCreate(Create.ALWAYS);
         DataSource left = EmbeddedShop.pool(arguments[1]);
         DataSource right = EmbeddedShop.pool(arguments[2]);
-        AnyRelease.register(holdfast, Left.class, new Ledger(Fence.joining(left)), Fence.xa(left, settings));
-        AnyRelease.register(holdfast, Right.class, new Ledger(Fence.joining(right)), Fence.xa(right, settings));
+        holdfast.register(Left.class, new Ledger(Fence.joining(left)), Fence.xa(left, settings));
+        holdfast.register(Right.class, new Ledger(Fence.joining(right)), Fence.xa(right, settings));
         System.out.println("open");
         Thread.currentThread().join();
     }
