@@ -17,12 +17,14 @@ jobs:
       - uses: actions/checkout@v7
         with:
           persist-credentials: false
+      - uses: actions/setup-python@v6
+        with:
+          python-version-file: .python-version
       - id: list
         shell: bash
-        run: .ci/nightly list | jq -Rnr '"names=" + ([inputs] | unique | tojson)' >>"$GITHUB_OUTPUT"
+        run: .ci/nightly list | jq -Rnr '"names=" + ([inputs] | tojson)' >>"$GITHUB_OUTPUT"
 
-  # One job per step, to stay within the time limit of a job.
-  step:
+  job:
     needs: list
     strategy:
       fail-fast: false
@@ -36,26 +38,31 @@ jobs:
           fetch-depth: 0
           persist-credentials: false
       - uses: ./.github/actions/toolchains
-      # Some steps also install programs with micromamba.
+      # Some jobs also install programs with micromamba.
       - uses: mamba-org/setup-micromamba@v2
       - name: Install GCC 16
         run: |
           micromamba create -y -q -p "$RUNNER_TEMP/gcc" -c conda-forge gcc=16
           echo "$RUNNER_TEMP/gcc/bin" >>"$GITHUB_PATH"
-      - run: sudo scripts/components.sh --browser
-      # The repository variable DTM_URL names a dtm executable. Without it, the jobs that need one fail as skipped.
-      - if: vars.DTM_URL != ''
+      - run: sudo apt-get update -q && sudo apt-get install -y -q --no-install-recommends nftables nginx haproxy
+      # These repository variables are the addresses of executables. Without them, the jobs that need one end as incomplete.
+      - name: Download dtm and r-nacos
         run: |
-          curl -fsSL "$DTM_URL" -o "$RUNNER_TEMP/dtm"
-          chmod +x "$RUNNER_TEMP/dtm"
-          echo "HOLDFAST_TEST_DTM=$RUNNER_TEMP/dtm" >>"$GITHUB_ENV"
+          for name in DTM RNACOS; do
+            url=${name}_URL
+            [ -n "${!url}" ] || continue
+            curl -fsSL "${!url}" -o "$RUNNER_TEMP/$name"
+            chmod +x "$RUNNER_TEMP/$name"
+            echo "HOLDFAST_TEST_$name=$RUNNER_TEMP/$name" >>"$GITHUB_ENV"
+          done
         env:
           DTM_URL: ${{ vars.DTM_URL }}
+          RNACOS_URL: ${{ vars.RNACOS_URL }}
       # Tests with network namespaces and small disks require root.
-      - run: sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" "HOLDFAST_TEST_DTM=$HOLDFAST_TEST_DTM" .ci/nightly "$STEP"
+      - run: sudo --preserve-env=JAVA_HOME,HOLDFAST_TEST_DTM,HOLDFAST_TEST_RNACOS env "PATH=$PATH" .ci/nightly "$JOB"
         env:
-          STEP: ${{ matrix.name }}
-      - if: failure()
+          JOB: ${{ matrix.name }}
+      - if: always()
         uses: actions/upload-artifact@v4
         with:
           name: nightly-${{ matrix.name }}
