@@ -1,9 +1,11 @@
 package io.holdfast.delivery;
 
 import io.holdfast.admission.settings.LiveSettings;
+import io.holdfast.admission.step.Chain;
 import io.holdfast.api.internal.BranchAddress;
-import io.holdfast.auth.Principal;
 import io.holdfast.core.Attributes;
+import io.holdfast.core.Command;
+import io.holdfast.core.Reply;
 import io.holdfast.core.Transaction;
 import io.holdfast.delivery.branch.BranchAdmission;
 import io.holdfast.delivery.branch.BranchDelivery;
@@ -19,6 +21,7 @@ import io.holdfast.engine.Participants;
 import io.holdfast.engine.dispatch.CallQueue;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -96,9 +99,9 @@ public final class ParticipantRouter implements Participants, SessionHost {
         queueListener = listener;
     }
 
-    /** Decorates a caller's coordinator, so that the branches it records reach the right instances. */
-    public Coordinator admitBranches(Coordinator next, Principal caller) {
-        return new BranchAdmission(next, services, caller);
+    /** The admission step that makes the branches of a command reach the right instances. */
+    public CompletableFuture<Reply> admitBranches(Command command, Chain chain) {
+        return new BranchAdmission(chain, services).admit(command);
     }
 
     @Override

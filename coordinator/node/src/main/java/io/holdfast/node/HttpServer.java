@@ -10,13 +10,13 @@ import io.holdfast.admin.command.Consequences;
 import io.holdfast.admin.health.HealthReporter;
 import io.holdfast.admin.monitoring.Monitoring;
 import io.holdfast.admin.monitoring.NodeFeatures;
+import io.holdfast.admission.Admission;
 import io.holdfast.admission.access.AccessControl;
 import io.holdfast.admission.address.AddressGuard;
 import io.holdfast.admission.audit.AuditLog;
 import io.holdfast.admission.flow.FlowClock;
 import io.holdfast.admission.flow.FlowControl;
 import io.holdfast.admission.flow.OverloadControl;
-import io.holdfast.admission.flow.TenantShares;
 import io.holdfast.admission.identity.JwtVerifier;
 import io.holdfast.admission.identity.SettingsCredentials;
 import io.holdfast.admission.identity.TokenUsage;
@@ -149,7 +149,7 @@ public final class HttpServer implements AutoCloseable {
     private final ForwardToLeader forward;
     private final HelloReplies hellos;
     private final Server server;
-    private final Tenants tenants;
+    private final Admission admission;
     private final FlowControl flow;
     private @Nullable ServerCertificate certificate;
 
@@ -202,14 +202,13 @@ public final class HttpServer implements AutoCloseable {
         new OpsEndpoints(lifecycle, metrics).bind(builder);
         RequestBodies bodies = new RequestBodies(BODY_MILLIS);
         ClientMemory memory = new ClientMemory(config.maxRequestBytes(), MAX_UNDER_WAY);
-        tenants = new Tenants(settings, metrics.registry());
+        Tenants tenants = new Tenants(settings, metrics.registry());
         flow = new FlowControl(settings, tenants.unfinished(), metrics.registry(), FlowClock.SYSTEM,
                 config.token() != null);
         OverloadControl overload = new OverloadControl(config.queueDelayMillis(), workers.services()::queueName,
                 metrics.registry(), FlowClock.SYSTEM);
         workers.reportQueuesTo(overload::sample);
-        CoordinatorStack stack = new CoordinatorStack(settings.isConfigured(), tenants,
-                new TenantShares(settings, tenants.holdings(), FlowClock.SYSTEM), flow, overload, workers);
+        admission = new Admission(settings, tenants, flow, overload, workers::admitBranches);
         Entrance entrance = new Entrance(lifecycle, traffic, bodies, metrics, errors,
                 new DirectEndpoints(), tracing);
         DtmCallOrder callOrder = new DtmCallOrder(config.dtmCalls().order());
@@ -255,10 +254,11 @@ public final class HttpServer implements AutoCloseable {
         AccessPolicy policy = new AccessPolicy(config.token(), config.trusted(), tls != null, ServerOperations.TABLE,
                 credentials, console.bind(builder, metrics));
         PayloadReads payloads = new PayloadReads(readers);
-        access = new AccessControl(policy, lifecycle::coordinator,
-                (engine, principal) -> stack.build(payloads.bounded(engine, principal), principal), audit,
-                metrics.registry());
-        // After the listeners of credentials and decorators, whose new state it reads.
+        access = new AccessControl(policy, caller -> {
+            Coordinator engine = lifecycle.coordinator();
+            return engine == null ? null : admission.coordinatorOf(caller, payloads.bounded(engine, caller));
+        }, audit, metrics.registry());
+        // After the listeners of credentials and tenants, whose new state it reads.
         settings.onChange(changed -> access.refresh());
         jwt.onKeysChanged(access::refresh);
         forward = new ForwardToLeader(traffic, bodies, LEADER_WAIT_MILLIS, trust, policy);
@@ -406,7 +406,7 @@ public final class HttpServer implements AutoCloseable {
     public void serve(Coordinator coordinator, MeterBinder meters) {
         meters.bindTo(metrics.registry());
         workers.recordFencesIn(coordinator);
-        tenants.start(coordinator);
+        admission.start(coordinator);
         lifecycle.ready(coordinator);
     }
 

@@ -10,40 +10,27 @@ import io.holdfast.auth.Principal;
 import io.holdfast.engine.Coordinator;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Opens a {@link Session} for each request, and checks open streams again when credentials or settings change. Thread-safe. */
 public final class AccessControl {
 
-    /** JWT subjects and claimed names are not bounded by the settings. */
-    private static final int MAX_CACHED_STACKS = 10_000;
-
     private final AccessPolicy policy;
-    private final Supplier<@Nullable Coordinator> engine;
-    private final BiFunction<Coordinator, Principal, Coordinator> stack;
+    private final Function<Principal, @Nullable Coordinator> coordinators;
     private final AuditLog audit;
     private final Counter unauthenticated;
     private final Counter forbidden;
     private final Set<StreamGuard> streams = ConcurrentHashMap.newKeySet();
-    private volatile Generation generation = new Generation(0, new ConcurrentHashMap<>());
+    private volatile long generation;
 
-    private record Generation(long number, Map<Principal, Coordinator> stacks) {}
-
-    /**
-     * @param engine supplies null while the server is starting
-     * @param stack  decorates the engine for a principal
-     */
-    public AccessControl(AccessPolicy policy, Supplier<@Nullable Coordinator> engine,
-            BiFunction<Coordinator, Principal, Coordinator> stack, AuditLog audit, MeterRegistry meters) {
+    /** @param coordinators returns the engine as a caller may use it; null while the server is starting */
+    public AccessControl(AccessPolicy policy, Function<Principal, @Nullable Coordinator> coordinators, AuditLog audit, MeterRegistry meters) {
         this.policy = policy;
-        this.engine = engine;
-        this.stack = stack;
+        this.coordinators = coordinators;
         this.audit = audit;
         this.unauthenticated = denials(meters, ErrorCode.UNAUTHENTICATED);
         this.forbidden = denials(meters, ErrorCode.FORBIDDEN);
@@ -61,25 +48,13 @@ public final class AccessControl {
 
     /** Must be called after the server's token, the signing keys or the settings have changed. */
     public synchronized void refresh() {
-        generation = new Generation(generation.number() + 1, new ConcurrentHashMap<>());
+        generation++;
         streams.forEach(StreamGuard::scheduleCheck);
     }
 
     /** Null while the server is starting. */
     public @Nullable Coordinator coordinatorOf(Principal principal) {
-        Map<Principal, Coordinator> stacks = generation.stacks();
-        Coordinator cached = stacks.get(principal);
-        if (cached != null) {
-            return cached;
-        }
-        Coordinator started = engine.get();
-        if (started == null) {
-            return null;
-        }
-        if (stacks.size() >= MAX_CACHED_STACKS) {
-            stacks.clear();
-        }
-        return stacks.computeIfAbsent(principal, key -> stack.apply(started, key));
+        return coordinators.apply(principal);
     }
 
     void guard(Session session, ServiceRequestContext stream, Predicate<Session> isValid, Runnable close) {
@@ -98,7 +73,7 @@ public final class AccessControl {
     }
 
     long generation() {
-        return generation.number();
+        return generation;
     }
 
     AccessPolicy policy() {

@@ -19,7 +19,7 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Writes the operator commands of one session to the audit log, and its requests that another decorator denies. */
+/** Writes the operator commands of one session to the audit log, and its requests that the admission denies. */
 final class AuditedCoordinator extends ForwardingCoordinator {
 
     private static final String OK = "ok";
@@ -69,7 +69,7 @@ final class AuditedCoordinator extends ForwardingCoordinator {
 
     private <T extends @Nullable Object> CompletableFuture<T> recordingDenial(CompletableFuture<T> result,
             Supplier<AuditEvent> event) {
-        // Decorators deny at once, so accepted requests need no callback.
+        // The admission denies at once, so accepted requests need no callback.
         if (result.isDone()) {
             var unused = result.whenComplete((value, failure) -> {
                 Reply.Refused refusal = refusal(value instanceof Reply reply ? reply : null, failure);

@@ -78,14 +78,14 @@ public final class Session {
 
     /** The engine as this caller may use it; null while the server is starting. */
     public @Nullable Coordinator coordinator() {
-        Coordinator stack = control.coordinatorOf(principal());
-        return stack == null ? null : new AuditedCoordinator(stack, this);
+        Coordinator admitted = control.coordinatorOf(principal());
+        return admitted == null ? null : new AuditedCoordinator(admitted, this);
     }
 
     /** Submits one operator command for many transactions, and audits it as one. */
     public List<CompletableFuture<Reply>> submitAll(List<Command.Operate> commands) {
-        Coordinator stack = Objects.requireNonNull(control.coordinatorOf(principal()), "the server is starting");
-        return commands.isEmpty() ? List.of() : new AuditedCoordinator(stack, this).submitAll(commands);
+        Coordinator admitted = Objects.requireNonNull(control.coordinatorOf(principal()), "the server is starting");
+        return commands.isEmpty() ? List.of() : new AuditedCoordinator(admitted, this).submitAll(commands);
     }
 
     /** Whether credentials or settings have changed since this session was opened. */

@@ -1,11 +1,12 @@
 package io.holdfast.admission.flow;
 
+import io.holdfast.admission.settings.LiveSettings;
+import io.holdfast.admission.step.AdmissionStep;
+import io.holdfast.admission.step.Chain;
 import io.holdfast.api.internal.TenantNames;
 import io.holdfast.core.Command;
 import io.holdfast.core.Reply;
-import io.holdfast.engine.Coordinator;
 import io.holdfast.engine.FairShare;
-import io.holdfast.engine.ForwardingCoordinator;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * tenant has a window of begins in the engine. It grows while they are about as fast as on an idle server, and shrinks otherwise, so a
  * server with spare capacity holds nothing back. Thread-safe.
  */
-final class BeginWindows {
+public final class BeginWindows implements AdmissionStep {
 
     private static final int MIN_WINDOW = 4;
     private static final int MAX_WINDOW = 4_096;
@@ -33,6 +34,7 @@ final class BeginWindows {
     /** The shortest duration of a begin is forgotten after two such periods, because disks and leaders change. */
     private static final long PERIOD_NANOS = 10_000_000_000L;
 
+    private final LiveSettings settings;
     private final FlowClock clock;
     private final Map<String, Window> windows = new HashMap<>();
     private String latestTenant = FairShare.NO_TENANT;
@@ -49,29 +51,27 @@ final class BeginWindows {
         int inEngine;
     }
 
-    BeginWindows(FlowClock clock) {
+    public BeginWindows(LiveSettings settings, FlowClock clock) {
+        this.settings = settings;
         this.clock = clock;
         this.periodStartNanos = clock.nanos();
         this.latestNanos = periodStartNanos - ACTIVE_NANOS;
         this.previousNanos = latestNanos;
     }
 
-    Coordinator limit(Coordinator engine, Set<String> tenants) {
-        return new ForwardingCoordinator(engine) {
-            @Override
-            public CompletableFuture<Reply> submit(Command command) {
-                if (!(command instanceof Command.Begin begin)) {
-                    return next.submit(command);
-                }
-                String tenant = TenantNames.among(tenants, begin.gid());
-                // The caller gets a copy: completing this stage from outside would skip the begin.
-                return enter(tenant).thenCompose(admitted -> {
-                    long startedNanos = clock.nanos();
-                    return CompletableFuture.completedFuture(command).thenCompose(next::submit)
-                            .whenComplete((reply, failure) -> ended(tenant, reply, clock.nanos() - startedNanos));
-                }).copy();
-            }
-        };
+    @Override
+    public CompletableFuture<Reply> admit(Command command, Chain chain) {
+        Set<String> tenants = settings.current().tenants();
+        if (tenants.isEmpty() || !(command instanceof Command.Begin begin)) {
+            return chain.proceed(command);
+        }
+        String tenant = TenantNames.among(tenants, begin.gid());
+        // The caller gets a copy: completing this stage from outside would skip the begin.
+        return enter(tenant).thenCompose(admitted -> {
+            long startedNanos = clock.nanos();
+            return CompletableFuture.completedFuture(command).thenCompose(chain::proceed)
+                    .whenComplete((reply, failure) -> ended(tenant, reply, clock.nanos() - startedNanos));
+        }).copy();
     }
 
     private synchronized CompletableFuture<Void> enter(String tenant) {

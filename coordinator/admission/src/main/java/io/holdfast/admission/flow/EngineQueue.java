@@ -1,15 +1,15 @@
 package io.holdfast.admission.flow;
 
+import io.holdfast.admission.step.AdmissionStep;
+import io.holdfast.admission.step.Chain;
 import io.holdfast.core.Command;
 import io.holdfast.core.Reply;
-import io.holdfast.engine.Coordinator;
-import io.holdfast.engine.ForwardingCoordinator;
 import io.holdfast.engine.dispatch.CallQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** Measures how long the begins of interactive transactions wait for the engine. Thread-safe. */
-final class EngineQueue {
+final class EngineQueue implements AdmissionStep {
     private static final long SAMPLE_NANOS = 50_000_000;
     /** Five seconds, in which a new server compiles its hottest code. */
     private static final int PERIODS = 10;
@@ -28,18 +28,14 @@ final class EngineQueue {
         this.delay = new QueueDelay(targetNanos, PERIODS, FULL_AT, sampledAtNanos);
     }
 
-    Coordinator measure(Coordinator engine) {
-        return new ForwardingCoordinator(engine) {
-            @Override
-            public CompletableFuture<Reply> submit(Command command) {
-                CompletableFuture<Reply> reply = next.submit(command);
-                if (command instanceof Command.Begin begin && CallQueue.isInteractive(begin.kindTerms().kind())) {
-                    waiting.incrementAndGet();
-                    var unused = reply.whenComplete((done, failure) -> replied());
-                }
-                return reply;
-            }
-        };
+    @Override
+    public CompletableFuture<Reply> admit(Command command, Chain chain) {
+        CompletableFuture<Reply> reply = chain.proceed(command);
+        if (command instanceof Command.Begin begin && CallQueue.isInteractive(begin.kindTerms().kind())) {
+            waiting.incrementAndGet();
+            var unused = reply.whenComplete((done, failure) -> replied());
+        }
+        return reply;
     }
 
     private synchronized void replied() {

@@ -3,9 +3,11 @@ package io.holdfast.admission.flow;
 import io.holdfast.admission.settings.FlowRule;
 import io.holdfast.admission.settings.LiveSettings;
 import io.holdfast.admission.settings.Settings;
+import io.holdfast.admission.step.Chain;
 import io.holdfast.admission.tenant.UnfinishedCounts;
 import io.holdfast.auth.Principal;
-import io.holdfast.engine.Coordinator;
+import io.holdfast.core.Command;
+import io.holdfast.core.Reply;
 import io.holdfast.engine.FairShare;
 import io.holdfast.runtime.Leadership;
 import io.micrometer.core.instrument.Gauge;
@@ -24,7 +26,6 @@ public final class FlowControl {
     /** Longer than an election. A cluster without a begin in this time is idle, so its new leader has no warm state to continue. */
     private static final Duration IDLE_AFTER = Duration.ofMinutes(1);
 
-    private final LiveSettings settings;
     private final UnfinishedCounts counts;
     private final MeterRegistry registry;
     private final FlowClock clock;
@@ -38,7 +39,6 @@ public final class FlowControl {
     /** @param hasRoles false on a server without a token, where every caller is an administrator */
     public FlowControl(LiveSettings settings, UnfinishedCounts counts, MeterRegistry registry, FlowClock clock,
             boolean hasRoles) {
-        this.settings = settings;
         this.counts = counts;
         this.registry = registry;
         this.clock = clock;
@@ -53,14 +53,15 @@ public final class FlowControl {
         table = table.updated(next, counts, registry, clock.nanos());
     }
 
-    /** Applies the rules to a caller's begins. Returns {@code next} if none applies, so call it again after the settings change. */
-    public Coordinator limit(Coordinator next, Principal caller) {
+    /** The admission step that applies the rules. */
+    public CompletableFuture<Reply> limit(Command command, Chain chain) {
+        Principal caller = chain.caller();
         List<String> resources = hasRoles && caller.isOperator() && caller.tenant() == null
                 ? List.of(caller.name())
                 : List.of(caller.name(), FlowRule.ANY_RESOURCE);
-        return settings.current().flowRules().stream().anyMatch(rule -> resources.contains(rule.resource()))
-                ? new LimitedCoordinator(next, this, pending, resources)
-                : next;
+        return table.limitsAnyOf(resources)
+                ? new RuleCheck(chain, this, pending, resources).admit(command)
+                : chain.proceed(command);
     }
 
     /** Makes the rules continue where the previous leader stopped. */

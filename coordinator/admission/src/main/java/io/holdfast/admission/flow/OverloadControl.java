@@ -1,12 +1,12 @@
 package io.holdfast.admission.flow;
 
+import io.holdfast.admission.step.AdmissionStep;
 import io.holdfast.api.ErrorCode;
 import io.holdfast.core.Attributes;
 import io.holdfast.core.Branch;
 import io.holdfast.core.BranchSpec;
 import io.holdfast.core.Command;
 import io.holdfast.core.Transaction;
-import io.holdfast.engine.Coordinator;
 import io.holdfast.engine.dispatch.CallQueue;
 import io.holdfast.engine.operations.ApiProblem;
 import io.micrometer.core.instrument.Counter;
@@ -30,7 +30,6 @@ public final class OverloadControl {
     private final EngineQueue engine;
     private final Map<String, QueueDelay> participants = new ConcurrentHashMap<>();
     private final LaterParticipants later = new LaterParticipants();
-    private final PendingBegins pending = new PendingBegins();
     private final Counter refusedForEngine;
     private final Counter refusedForParticipant;
     /** Usually false: then no address is parsed. */
@@ -65,18 +64,18 @@ public final class OverloadControl {
                 .tag("queue", queue).register(registry);
     }
 
-    /** Measures the engine's queue. Belongs behind the flow rules, whose waits are intended. */
-    public Coordinator measure(Coordinator next) {
-        return targetNanos == 0 ? next : engine.measure(next);
+    /** The admission step that measures the engine's queue. */
+    public AdmissionStep measuring() {
+        return targetNanos == 0 ? AdmissionStep.NONE : engine;
     }
 
     /**
-     * Refuses the excess. Belongs in front of the flow rules, so that they do not charge it.
+     * The admission step that refuses the excess.
      *
      * @param isOfLightTenant selects the gids of the tenants that do not cause the overload
      */
-    public Coordinator shed(Coordinator next, Predicate<String> isOfLightTenant) {
-        return targetNanos == 0 ? next : new SheddingCoordinator(next, this, pending, isOfLightTenant);
+    public AdmissionStep shedding(Predicate<String> isOfLightTenant) {
+        return targetNanos == 0 ? AdmissionStep.NONE : new LoadShedding(this, isOfLightTenant);
     }
 
     /** Takes a sample of all participants that complete calls. */

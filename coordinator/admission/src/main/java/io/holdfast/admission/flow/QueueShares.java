@@ -1,43 +1,41 @@
 package io.holdfast.admission.flow;
 
+import io.holdfast.admission.step.AdmissionStep;
+import io.holdfast.admission.step.Chain;
+import io.holdfast.auth.Principal;
 import io.holdfast.core.Command;
 import io.holdfast.core.Reply;
-import io.holdfast.core.Transaction;
 import io.holdfast.engine.Coordinator;
+import io.holdfast.engine.Coordinator.Overloaded;
+import io.holdfast.engine.EngineOptions;
 import io.holdfast.engine.FairShare;
-import io.holdfast.engine.ForwardingCoordinator;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps one tenant's commands and lookups within its {@link FairShare} of the engine's queues, which a few streams could fill. */
-final class QueueShares extends ForwardingCoordinator {
+/** Keeps each tenant's commands and queries within its {@link FairShare} of the engine's queues, which a few streams could fill. */
+public final class QueueShares implements AdmissionStep {
 
-    private final FairShare places;
-    private final String tenant;
+    private final FairShare places = new FairShare(EngineOptions.DEFAULT.maxWaiting());
+    private final SearchTime searchTime;
 
-    QueueShares(Coordinator next, FairShare places, String tenant) {
-        super(next);
-        this.places = places;
-        this.tenant = tenant;
+    public QueueShares(FlowClock clock) {
+        this.searchTime = new SearchTime(clock);
     }
 
     @Override
-    public CompletableFuture<Reply> submit(Command command) {
-        return queued(() -> next.submit(command));
+    public CompletableFuture<Reply> admit(Command command, Chain chain) {
+        String tenant = chain.caller().tenant();
+        return tenant == null ? chain.proceed(command) : queued(tenant, () -> chain.proceed(command));
     }
 
-    @Override
-    public CompletableFuture<@Nullable TransactionView> find(String gid) {
-        return this.<@Nullable TransactionView>queued(() -> next.find(gid));
+    /** Counts the queries of a caller for its tenant. */
+    public Coordinator viewFor(Coordinator next, Principal caller) {
+        return new MeteredView(next, this, searchTime, Objects.requireNonNullElse(caller.tenant(), FairShare.NO_TENANT));
     }
 
-    @Override
-    public CompletableFuture<@Nullable Transaction> peek(String gid) {
-        return this.<@Nullable Transaction>queued(() -> next.peek(gid));
-    }
-
-    private <T extends @Nullable Object> CompletableFuture<T> queued(Supplier<CompletableFuture<T>> request) {
+    <T extends @Nullable Object> CompletableFuture<T> queued(String tenant, Supplier<CompletableFuture<T>> request) {
         if (!places.tryAcquire(tenant)) {
             return CompletableFuture.failedFuture(
                     new Overloaded("too many requests of tenant " + tenant + " are waiting: try again later"));

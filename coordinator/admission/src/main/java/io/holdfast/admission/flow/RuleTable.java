@@ -7,6 +7,7 @@ import io.holdfast.api.internal.TenantNames;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -32,6 +33,7 @@ final class RuleTable {
     private final Map<Scope, List<Limit>> limits = new HashMap<>();
     private final Map<LimiterKey, Limiter> limiters = new HashMap<>();
     private final Map<String, RuleMeters> meters = new HashMap<>();
+    private final Set<String> resources = new HashSet<>();
 
     private RuleTable(Set<String> tenants) {
         this.tenants = tenants;
@@ -43,6 +45,7 @@ final class RuleTable {
         for (FlowRule rule : settings.flowRules()) {
             String name = rule.name();
             RuleMeters counters = RuleMeters.register(registry, name);
+            next.resources.add(rule.resource());
             next.meters.put(name, counters);
             for (Scope scope : scopes(rule, settings)) {
                 LimiterKey key = new LimiterKey(name, scope);
@@ -87,6 +90,10 @@ final class RuleTable {
     String tenantOf(String gid) {
         String prefix = TenantNames.of(gid);
         return tenants.contains(prefix) ? prefix : NO_TENANT;
+    }
+
+    boolean limitsAnyOf(List<String> callerResources) {
+        return !Collections.disjoint(resources, callerResources);
     }
 
     List<Limit> matching(List<String> callerResources, String gid) {

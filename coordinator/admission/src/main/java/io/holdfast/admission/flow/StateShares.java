@@ -2,6 +2,9 @@ package io.holdfast.admission.flow;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.holdfast.admission.settings.LiveSettings;
+import io.holdfast.admission.step.AdmissionStep;
+import io.holdfast.admission.step.Chain;
 import io.holdfast.admission.tenant.Holdings;
 import io.holdfast.admission.tenant.Holdings.Amount;
 import io.holdfast.api.ErrorCode;
@@ -11,9 +14,7 @@ import io.holdfast.core.Command;
 import io.holdfast.core.Payload;
 import io.holdfast.core.Reply;
 import io.holdfast.core.Text;
-import io.holdfast.engine.Coordinator;
 import io.holdfast.engine.FairShare;
-import io.holdfast.engine.ForwardingCoordinator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -24,57 +25,64 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Gives each tenant its {@link FairShare} of {@code limits.maxUnfinished} and {@code limits.maxLiveBytes}. Thread-safe. */
-final class StateShares {
+public final class StateShares implements AdmissionStep {
 
     /** Work that the server has accepted may grow beyond the share, to three quarters of what the other tenants leave. */
     private static final int ACCEPTED_WORK_FACTOR = 3;
 
+    private final LiveSettings settings;
     private final Holdings holdings;
     private final PendingBegins pending = new PendingBegins();
     /** What the engine has not applied yet, by tenant. Without it, a burst of commands would pass the check together. */
     private final Map<String, Amount> submitted = new ConcurrentHashMap<>();
 
-    StateShares(Holdings holdings) {
+    public StateShares(LiveSettings settings, Holdings holdings) {
+        this.settings = settings;
         this.holdings = holdings;
     }
 
-    Coordinator limit(Coordinator engine, Set<String> tenants) {
-        return new ForwardingCoordinator(engine) {
-            @Override
-            public CompletableFuture<Reply> submit(Command command) {
-                return switch (command) {
-                    case Command.Begin begin -> begin(next, TenantNames.among(tenants, begin.gid()), begin);
-                    case Command.OfKind change -> grow(next, TenantNames.among(tenants, change.gid()), change);
-                    default -> next.submit(command);
-                };
-            }
+    @Override
+    public CompletableFuture<Reply> admit(Command command, Chain chain) {
+        Set<String> tenants = settings.current().tenants();
+        if (tenants.isEmpty()) {
+            return chain.proceed(command);
+        }
+        return switch (command) {
+            case Command.Begin begin -> begin(chain, TenantNames.among(tenants, begin.gid()), begin);
+            case Command.OfKind change -> grow(chain, TenantNames.among(tenants, change.gid()), change);
+            default -> chain.proceed(command);
         };
     }
 
-    private CompletableFuture<Reply> begin(Coordinator engine, String tenant, Command.Begin begin) {
-        if (tenant.equals(FairShare.NO_TENANT)) {
-            return engine.submit(begin);
-        }
-        Amount wanted = new Amount(1, bytesOf(payloads(begin.branches())));
-        if (hasRoom(tenant, wanted, SheddingCoordinator.continuesAcceptedWork(begin) ? ACCEPTED_WORK_FACTOR : 1)) {
-            return pending.track(begin, tracked -> submitCounted(engine, tenant, tracked, wanted));
-        }
-        return new KnownBegins(engine, pending).isKnown(begin)
-                .thenCompose(isKnown -> isKnown ? engine.submit(begin) : refusal(tenant));
+    /** Whether the tenant of a gid contributes so little to an overload that others should be refused first. */
+    public boolean isLight(String gid) {
+        return holdings.isLight(TenantNames.among(settings.current().tenants(), gid));
     }
 
-    private CompletableFuture<Reply> grow(Coordinator engine, String tenant, Command.OfKind change) {
+    private CompletableFuture<Reply> begin(Chain chain, String tenant, Command.Begin begin) {
+        if (tenant.equals(FairShare.NO_TENANT)) {
+            return chain.proceed(begin);
+        }
+        Amount wanted = new Amount(1, bytesOf(payloads(begin.branches())));
+        if (hasRoom(tenant, wanted, LoadShedding.continuesAcceptedWork(begin) ? ACCEPTED_WORK_FACTOR : 1)) {
+            return pending.track(begin, tracked -> submitCounted(chain, tenant, tracked, wanted));
+        }
+        return new KnownBegins(chain.engine(), pending).isKnown(begin)
+                .thenCompose(isKnown -> isKnown ? chain.proceed(begin) : refusal(tenant));
+    }
+
+    private CompletableFuture<Reply> grow(Chain chain, String tenant, Command.OfKind change) {
         Amount wanted = tenant.equals(FairShare.NO_TENANT) ? Amount.NONE : growthOf(change);
         if (wanted.equals(Amount.NONE)) {
-            return engine.submit(change);
+            return chain.proceed(change);
         }
         if (hasRoom(tenant, wanted, ACCEPTED_WORK_FACTOR)) {
-            return submitCounted(engine, tenant, change, wanted);
+            return submitCounted(chain, tenant, change, wanted);
         }
         // A decided transaction no longer grows, and a retry must learn its outcome.
-        return engine.find(change.gid()).thenCompose(view -> view != null && view.transaction().state().isUndecided()
+        return chain.engine().find(change.gid()).thenCompose(view -> view != null && view.transaction().state().isUndecided()
                 ? refusal(tenant)
-                : engine.submit(change));
+                : chain.proceed(change));
     }
 
     /** Small results are free, so that a transaction can always end. */
@@ -109,10 +117,10 @@ final class StateShares {
                 && FairShare.allows(tenant, held.bytes() / factor, free.bytes());
     }
 
-    private CompletableFuture<Reply> submitCounted(Coordinator engine, String tenant, Command command, Amount wanted) {
+    private CompletableFuture<Reply> submitCounted(Chain chain, String tenant, Command command, Amount wanted) {
         submitted.merge(tenant, wanted, Amount::plus);
         // The caller gets a copy: completing this stage from outside would skip the release.
-        return completedFuture(command).thenCompose(engine::submit)
+        return completedFuture(command).thenCompose(chain::proceed)
                 .whenComplete((reply, failure) -> submitted.merge(tenant, wanted.negated(), Amount::plus)).copy();
     }
 

@@ -1,11 +1,10 @@
 package io.holdfast.admission.tenant;
 
+import io.holdfast.admission.step.Chain;
 import io.holdfast.api.ErrorCode;
 import io.holdfast.api.internal.TenantNames;
 import io.holdfast.core.Command;
 import io.holdfast.core.Reply;
-import io.holdfast.engine.Coordinator;
-import io.holdfast.engine.ForwardingCoordinator;
 import io.holdfast.engine.operations.ApiProblem;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Gauge;
@@ -81,18 +80,12 @@ final class TenantMetrics {
                 .tags("tenant", tenant, "result", result).register(registry);
     }
 
-    Coordinator countingBegins(Coordinator coordinator) {
-        return new ForwardingCoordinator(coordinator) {
-            @Override
-            public CompletableFuture<Reply> submit(Command command) {
-                Meters meters = command instanceof Command.Begin begin
-                        ? byTenant.get(TenantNames.of(begin.gid()))
-                        : null;
-                return meters == null
-                        ? next.submit(command)
-                        : next.submit(command)
-                                .whenComplete((reply, failure) -> meters.counterFor(reply, failure).increment());
-            }
-        };
+    CompletableFuture<Reply> countBegin(Command command, Chain chain) {
+        Meters meters = command instanceof Command.Begin begin && !byTenant.isEmpty()
+                ? byTenant.get(TenantNames.of(begin.gid()))
+                : null;
+        return meters == null
+                ? chain.proceed(command)
+                : chain.proceed(command).whenComplete((reply, failure) -> meters.counterFor(reply, failure).increment());
     }
 }

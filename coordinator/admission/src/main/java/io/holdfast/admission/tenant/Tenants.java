@@ -3,14 +3,20 @@ package io.holdfast.admission.tenant;
 import io.holdfast.admission.settings.LiveSettings;
 import io.holdfast.admission.settings.NamedToken;
 import io.holdfast.admission.settings.Settings;
+import io.holdfast.admission.step.Chain;
+import io.holdfast.auth.Principal;
+import io.holdfast.core.Command;
+import io.holdfast.core.Reply;
 import io.holdfast.engine.Coordinator;
+import io.holdfast.protocol.dtm.DtmIds;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 
 /** Applies the declared tenants to a node. Nothing is counted until the settings have a tenant or a flow rule. Thread-safe. */
 public final class Tenants {
@@ -25,11 +31,14 @@ public final class Tenants {
     private boolean isCounting;
     /** By tenant. */
     private volatile Map<String, Set<String>> reservedBranches = Map.of();
+    /** Folded, because a participant's barrier table may not distinguish spellings. */
+    private volatile Set<String> foldedNames;
 
     public Tenants(LiveSettings settings, MeterRegistry registry) {
         this.settings = settings;
         this.metrics = new TenantMetrics(registry, unfinished);
         this.declared = settings.current().tenants();
+        this.foldedNames = folded(declared);
     }
 
     public UnfinishedCounts unfinished() {
@@ -53,6 +62,7 @@ public final class Tenants {
     private void apply(Coordinator engine, Settings next) {
         Set<String> tenants = next.tenants();
         reservedBranches = reservationsIn(next);
+        foldedNames = folded(tenants);
         metrics.declare(tenants);
         if (isCounting ? !tenants.equals(declared) : needsCounts(next)) {
             isCounting = true;
@@ -82,24 +92,38 @@ public final class Tenants {
                 || !settings.flowRules().isEmpty();
     }
 
-    /**
-     * Returns a caller's view of the coordinator under the current settings.
-     *
-     * @param tenant the caller's tenant; null for a caller that reaches all tenants
-     */
-    public Coordinator viewFor(Coordinator next, @Nullable String tenant) {
-        // Counting comes after isolation, so that one tenant's requests cannot change another's metrics.
-        Set<String> tenants = settings.current().tenants();
-        Coordinator counted = tenants.isEmpty() ? next : new NestedTenantCheck(metrics.countingBegins(next), tenants);
-        return tenant == null
-                ? counted
-                : new TenantCoordinator(counted, tenant, new RoutingCheck(tenant, branch -> reserves(tenant, branch)));
+    private static Set<String> folded(Set<String> tenants) {
+        return tenants.stream().map(DtmIds::folded).collect(Collectors.toSet());
     }
 
-    /** Restricts the view of a caller that is admitted only by its address. */
-    public Coordinator withoutCredentials(Coordinator view) {
-        Set<String> tenants = settings.current().tenants();
-        return tenants.isEmpty() ? view : new AnonymousCoordinator(view, tenants);
+    /** The admission step that keeps a tenant's commands inside it, and callers without credentials outside. */
+    public CompletableFuture<Reply> isolate(Command command, Chain chain) {
+        String tenant = chain.caller().tenant();
+        if (tenant != null) {
+            return new TenantCommands(tenant, new RoutingCheck(tenant, branch -> reserves(tenant, branch)), chain)
+                    .admit(command);
+        }
+        return isKeptOut(chain.caller())
+                ? new AnonymousView(chain.lookups(), foldedNames).admit(command, chain)
+                : chain.proceed(command);
+    }
+
+    /** Does for queries what {@link #isolate} does for commands. */
+    public Coordinator viewFor(Coordinator next, Principal caller) {
+        String tenant = caller.tenant();
+        if (tenant != null) {
+            return new TenantView(next, tenant);
+        }
+        return isKeptOut(caller) ? new AnonymousView(next, foldedNames) : next;
+    }
+
+    /** The admission step that counts each tenant's begins by their result. */
+    public CompletableFuture<Reply> countBegin(Command command, Chain chain) {
+        return metrics.countBegin(command, chain);
+    }
+
+    private boolean isKeptOut(Principal caller) {
+        return !foldedNames.isEmpty() && caller.equals(Principal.TRUSTED_NETWORK);
     }
 
     private boolean reserves(String tenant, String branch) {

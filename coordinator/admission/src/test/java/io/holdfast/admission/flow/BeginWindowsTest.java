@@ -2,7 +2,11 @@ package io.holdfast.admission.flow;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.admission.settings.LiveSettings;
+import io.holdfast.admission.settings.Settings;
+import io.holdfast.admission.step.Chain;
 import io.holdfast.api.Mode;
+import io.holdfast.auth.Principal;
 import io.holdfast.core.Attributes;
 import io.holdfast.core.CallPolicy;
 import io.holdfast.core.Command;
@@ -12,6 +16,7 @@ import io.holdfast.engine.Coordinator;
 import io.holdfast.engine.ForwardingCoordinator;
 import io.holdfast.testkit.server.RecordingCoordinator;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntToLongFunction;
@@ -30,7 +35,7 @@ class BeginWindowsTest {
     private int inEngine;
     private int mostInEngine;
     private int replies;
-    private final Coordinator coordinator = new BeginWindows(clock).limit(new ForwardingCoordinator(core) {
+    private final Coordinator engine = new ForwardingCoordinator(core) {
         @Override
         public CompletableFuture<Reply> submit(Command command) {
             Reply reply = next.submit(command).join();
@@ -42,7 +47,9 @@ class BeginWindowsTest {
             mostInEngine = Math.max(mostInEngine, inEngine);
             return later;
         }
-    }, Set.of("noisy", "quiet"));
+    };
+    private final LiveSettings settings = new LiveSettings(new Settings(Set.of("noisy", "quiet"), Map.of(), List.of(), Map.of(), List.of(), null));
+    private final Chain chain = new Chain(List.of(new BeginWindows(settings, clock)), Principal.ROOT, engine, engine);
 
     @BeforeEach
     void runCore() {
@@ -86,7 +93,7 @@ class BeginWindowsTest {
     }
 
     private CompletableFuture<Reply> begin(String gid) {
-        return coordinator.submit(new Command.Begin(gid, Mode.TCC, 30_000, CallPolicy.NATIVE, SagaOrder.SEQUENTIAL,
+        return chain.proceed(new Command.Begin(gid, Mode.TCC, 30_000, CallPolicy.NATIVE, SagaOrder.SEQUENTIAL,
                 Attributes.NONE, List.of())).whenComplete((reply, failure) -> replies++);
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.holdfast.admission.settings.LiveSettings;
 import io.holdfast.admission.settings.Settings;
 import io.holdfast.admission.settings.SettingsParser;
+import io.holdfast.admission.step.Chain;
 import io.holdfast.admission.tenant.UnfinishedCounts;
 import io.holdfast.api.Decision;
 import io.holdfast.api.Mode;
@@ -235,19 +236,18 @@ class FlowControlTest {
 
     @Test
     void operatorsAreLimitedOnlyByName() {
-        assertThat(control.limit(engine, SHOP)).isSameAs(engine);
         rules(CLOSED, "{resource: proxy, count: 0}");
 
-        assertThat(control.limit(engine, Principal.ROOT)).isSameAs(engine);
-        assertThat(control.limit(engine, Principal.of("ops", Role.OPERATOR))).isSameAs(engine);
-        assertThat(control.limit(engine, Principal.of("proxy", Role.OPERATOR)).submit(begin("g")))
+        assertThat(submitAs(Principal.ROOT, begin("of-root"))).isCompleted().isNotCompletedExceptionally();
+        assertThat(submitAs(Principal.of("ops", Role.OPERATOR), begin("of-ops"))).isCompleted().isNotCompletedExceptionally();
+        assertThat(submitAs(Principal.of("proxy", Role.OPERATOR), begin("g")))
                 .isCompletedExceptionally();
     }
 
     @Test
     void tenantsOperatorIsLimitedLikeItsServices() {
         rules(CLOSED);
-        assertThat(control.limit(engine, Principal.person("ann", Role.OPERATOR, "t0")).submit(begin("t0:g")))
+        assertThat(submitAs(Principal.person("ann", Role.OPERATOR, "t0"), begin("t0:g")))
                 .isCompletedExceptionally();
     }
 
@@ -400,7 +400,11 @@ class FlowControlTest {
     }
 
     private CompletableFuture<Reply> submit(Command command) {
-        return control.limit(engine, SHOP).submit(command);
+        return submitAs(SHOP, command);
+    }
+
+    private CompletableFuture<Reply> submitAs(Principal caller, Command command) {
+        return new Chain(List.of(control::limit), caller, engine, engine).proceed(command);
     }
 
     private FlowRefusal refusal(Command.Begin begin) {

@@ -2,10 +2,13 @@ package io.holdfast.admission.flow;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.admission.step.AdmissionStep;
+import io.holdfast.admission.step.Chain;
 import io.holdfast.api.Decision;
 import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Mode;
 import io.holdfast.api.internal.MessageLabels;
+import io.holdfast.auth.Principal;
 import io.holdfast.core.Attributes;
 import io.holdfast.core.BranchSpec;
 import io.holdfast.core.CallPolicy;
@@ -33,6 +36,7 @@ class OverloadControlTest {
     private final SimpleMeterRegistry registry = new SimpleMeterRegistry();
     private final RecordingCoordinator engine = new RecordingCoordinator();
     private OverloadControl control = control(100);
+    private List<AdmissionStep> steps = stepsOf(control);
 
     @BeforeEach
     void runCore() {
@@ -99,8 +103,13 @@ class OverloadControlTest {
     @Test
     void zeroDisablesIt() {
         control = control(0);
+        steps = stepsOf(control);
         saturateStock();
         assertThat(begin("new", STOCK)).isCompleted();
+    }
+
+    private static List<AdmissionStep> stepsOf(OverloadControl control) {
+        return List.of(control.shedding(gid -> gid.startsWith("light:")), control.measuring());
     }
 
     private OverloadControl control(int targetMillis) {
@@ -128,6 +137,6 @@ class OverloadControlTest {
     }
 
     private CompletableFuture<Reply> submit(Command command) {
-        return control.shed(control.measure(engine), gid -> gid.startsWith("light:")).submit(command);
+        return new Chain(steps, Principal.ROOT, engine, engine).proceed(command);
     }
 }

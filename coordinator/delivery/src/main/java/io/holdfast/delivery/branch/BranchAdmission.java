@@ -2,6 +2,7 @@ package io.holdfast.delivery.branch;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.holdfast.admission.step.Chain;
 import io.holdfast.api.ErrorCode;
 import io.holdfast.api.internal.BranchAddress;
 import io.holdfast.api.internal.TenantNames;
@@ -10,8 +11,6 @@ import io.holdfast.core.Attributes;
 import io.holdfast.core.BranchSpec;
 import io.holdfast.core.Command;
 import io.holdfast.core.Reply;
-import io.holdfast.engine.Coordinator;
-import io.holdfast.engine.ForwardingCoordinator;
 import io.holdfast.engine.operations.Beginning;
 import java.util.List;
 import java.util.Optional;
@@ -20,22 +19,22 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Prepares one caller's Java branches for delivery. A caller that names a branch's fence runs the branch itself, so it must also be eligible
+ * Prepares the Java branches of a command for delivery. A caller that names a branch's fence runs the branch itself, so it must also be eligible
  * for the later calls. Other branches get their fence from {@link EarlyBinding}. Thread-safe.
  */
-public final class BranchAdmission extends ForwardingCoordinator {
+public final class BranchAdmission {
 
+    private final Chain chain;
     private final ConnectedServices services;
     private final Principal caller;
 
-    public BranchAdmission(Coordinator next, ConnectedServices services, Principal caller) {
-        super(next);
+    public BranchAdmission(Chain chain, ConnectedServices services) {
+        this.chain = chain;
         this.services = services;
-        this.caller = caller;
+        this.caller = chain.caller();
     }
 
-    @Override
-    public CompletableFuture<Reply> submit(Command command) {
+    public CompletableFuture<Reply> admit(Command command) {
         StreamPolicy policy = services.policy();
         return switch (command) {
             case Command.Begin begin ->
@@ -47,9 +46,9 @@ public final class BranchAdmission extends ForwardingCoordinator {
                 withAttributes(register.gid(), attributes -> register(register, attributes));
             case Command.Bind bind -> withAttributes(bind.gid(), attributes -> {
                 Reply refusal = refusal(bind.gid(), attributes, bind.address(), null);
-                return refusal == null ? next.submit(bind) : completedFuture(refusal);
+                return refusal == null ? chain.proceed(bind) : completedFuture(refusal);
             });
-            default -> next.submit(command);
+            default -> chain.proceed(command);
         };
     }
 
@@ -64,15 +63,15 @@ public final class BranchAdmission extends ForwardingCoordinator {
 
     private CompletableFuture<Reply> begin(Command.Begin begin) {
         if (begin.imported() != null || !hasJavaBranch(begin.branches())) {
-            return next.submit(begin);
+            return chain.proceed(begin);
         }
         Reply refusal = refusal(begin.gid(), begin.attributes(), begin.branches());
         if (refusal != null) {
             // A refusal would tell a retry that its transaction never began.
-            return next.find(begin.gid())
-                    .thenCompose(known -> known == null ? completedFuture(refusal) : next.submit(begin));
+            return chain.lookups().find(begin.gid())
+                    .thenCompose(known -> known == null ? completedFuture(refusal) : chain.proceed(begin));
         }
-        return next.submit(canBind() ? binding(begin.gid(), begin.attributes()).apply(begin) : begin);
+        return chain.proceed(canBind() ? binding(begin.gid(), begin.attributes()).apply(begin) : begin);
     }
 
     private CompletableFuture<Reply> register(Command.Register register, Attributes attributes) {
@@ -81,11 +80,11 @@ public final class BranchAdmission extends ForwardingCoordinator {
             return completedFuture(refusal);
         }
         Command.Register bound = canBind() ? binding(register.gid(), attributes).apply(register) : register;
-        return next.submit(bound).thenCompose(reply -> {
+        return chain.proceed(bound).thenCompose(reply -> {
             // The first copy of a repeated request may have been bound differently.
             boolean mayBeRepeated = reply instanceof Reply.Refused refused
                     && refused.code() == ErrorCode.BRANCH_CONFLICT && !bound.equals(register);
-            return mayBeRepeated ? next.submit(register) : completedFuture(reply);
+            return mayBeRepeated ? chain.proceed(register) : completedFuture(reply);
         });
     }
 
@@ -99,9 +98,9 @@ public final class BranchAdmission extends ForwardingCoordinator {
     }
 
     private CompletableFuture<Optional<Attributes>> attributesOf(String gid) {
-        return next.peek(gid).thenCompose(inMemory -> inMemory != null
+        return chain.lookups().peek(gid).thenCompose(inMemory -> inMemory != null
                 ? completedFuture(Optional.of(inMemory.terms().attributes()))
-                : next.find(gid).thenApply(
+                : chain.lookups().find(gid).thenApply(
                         view -> Optional.ofNullable(view).map(found -> found.transaction().terms().attributes())));
     }
 
@@ -159,7 +158,7 @@ public final class BranchAdmission extends ForwardingCoordinator {
 
     /** Older rules reject the repetition of a registration whose address was completed. */
     private boolean canBind() {
-        return next.activeVersion() >= Command.Bind.SINCE_VERSION;
+        return chain.lookups().activeVersion() >= Command.Bind.SINCE_VERSION;
     }
 
     private static boolean hasJavaBranch(List<BranchSpec> branches) {

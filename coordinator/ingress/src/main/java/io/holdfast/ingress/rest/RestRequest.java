@@ -3,7 +3,7 @@ package io.holdfast.ingress.rest;
 import com.linecorp.armeria.common.QueryParams;
 import com.linecorp.armeria.common.RequestHeaders;
 import com.linecorp.armeria.server.ServiceRequestContext;
-import io.holdfast.admission.access.AuthorizedCoordinator;
+import io.holdfast.admission.access.RedactedView;
 import io.holdfast.auth.Principal;
 import io.holdfast.engine.Coordinator;
 import io.holdfast.ingress.http.Endpoints;
@@ -26,7 +26,7 @@ record RestRequest(Endpoints.Request received) {
 
     /** Shows row locks as far as the caller may see them. */
     LockJson lockJson() {
-        return new LockJson(AuthorizedCoordinator.seesBusinessData(caller()));
+        return new LockJson(RedactedView.seesBusinessData(caller()));
     }
 
     RequestHeaders headers() {

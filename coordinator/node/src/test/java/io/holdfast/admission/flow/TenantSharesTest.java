@@ -4,10 +4,14 @@ import static io.holdfast.testkit.Conditions.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.admission.settings.LiveSettings;
+import io.holdfast.admission.step.AdmissionStep;
+import io.holdfast.admission.step.Chain;
 import io.holdfast.admission.tenant.Tenants;
 import io.holdfast.api.Decision;
 import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Mode;
+import io.holdfast.auth.Principal;
+import io.holdfast.auth.Role;
 import io.holdfast.core.Attributes;
 import io.holdfast.core.BranchSpec;
 import io.holdfast.core.CallPolicy;
@@ -18,10 +22,12 @@ import io.holdfast.core.SagaOrder;
 import io.holdfast.engine.Coordinator;
 import io.holdfast.engine.EngineOptions;
 import io.holdfast.engine.ForwardingCoordinator;
+import io.holdfast.engine.UnfinishedListener;
 import io.holdfast.node.config.ConfigLoader;
 import io.holdfast.node.config.Setting;
 import io.holdfast.node.engine.Nodes;
 import io.holdfast.node.engine.RunningEngine;
+import io.holdfast.node.testing.Admissions;
 import io.holdfast.node.testing.TestTokens;
 import io.holdfast.protocol.dtm.DtmNamespaces;
 import io.holdfast.testkit.server.RecordingCoordinator;
@@ -47,7 +53,6 @@ class TenantSharesTest {
 
     private final LiveSettings settings = new LiveSettings(TestTokens.settings());
     private final Tenants tenants = new Tenants(settings, new SimpleMeterRegistry());
-    private final TenantShares shares = new TenantShares(settings, tenants.holdings(), FlowClock.SYSTEM);
     private RunningEngine engine;
     private Coordinator coordinator;
 
@@ -57,8 +62,7 @@ class TenantSharesTest {
                 Setting.MAX_UNFINISHED, List.of("" + MAX_UNFINISHED), Setting.MAX_LIVE_BYTES, List.of("4000000"))),
                 (call, whenDone) -> {
                 });
-        tenants.start(engine.coordinator());
-        coordinator = shares.limit(engine.coordinator(), null);
+        coordinator = Admissions.started(settings, tenants, engine.coordinator()).coordinatorOf(Principal.ROOT, engine.coordinator());
         assertThat(submit(begin("zeta:first"))).isInstanceOf(Reply.Done.class);
     }
 
@@ -76,6 +80,7 @@ class TenantSharesTest {
         assertRefused(begin("acme:more"), ErrorCode.OVERLOADED);
         assertThat(submit(begin("acme:0"))).as("a retry").isInstanceOf(Reply.Done.class);
         assertThat(submit(begin("zeta:1"))).isInstanceOf(Reply.Done.class);
+        StateShares shares = new StateShares(settings, tenants.holdings());
         assertThat(shares.isLight("zeta:2")).isTrue();
         assertThat(shares.isLight("acme:2")).isFalse();
 
@@ -126,7 +131,7 @@ class TenantSharesTest {
     @Test
     void topicChangesWaitNeitherForSearchesNorForEachOther() {
         List<Command> unwritten = new CopyOnWriteArrayList<>();
-        Coordinator acme = shares.limit(new ForwardingCoordinator(engine.coordinator()) {
+        Coordinator stalled = new ForwardingCoordinator(engine.coordinator()) {
             @Override
             public CompletableFuture<Page> list(ListQuery query) {
                 return new CompletableFuture<>();
@@ -137,7 +142,11 @@ class TenantSharesTest {
                 unwritten.add(command);
                 return new CompletableFuture<>();
             }
-        }, "acme");
+            @Override
+            public void reportUnfinishedTo(UnfinishedListener listener) {
+            }
+        };
+        Coordinator acme = Admissions.started(settings, tenants, stalled).coordinatorOf(operatorOf("acme"), stalled);
         assertThat(List.of(acme.list(Coordinator.ListQuery.unfinished("", 1)), acme.submit(topic("acme:1", "x")),
                 acme.submit(topic("acme:2", "x")))).noneMatch(CompletableFuture::isDone);
 
@@ -149,11 +158,16 @@ class TenantSharesTest {
         RecordingCoordinator stalled = new RecordingCoordinator();
         stalled.answersLater(new CompletableFuture<>());
         Command heartbeat = new Command.Heartbeat(List.of());
-        Coordinator acme = shares.limit(stalled, "acme");
+        List<AdmissionStep> steps = List.of(new QueueShares(FlowClock.SYSTEM));
+        Chain acme = new Chain(steps, operatorOf("acme"), stalled, stalled);
 
-        assertThat(Stream.generate(() -> acme.submit(heartbeat)).limit(40_000).filter(reply -> !reply.isDone()).count())
+        assertThat(Stream.generate(() -> acme.proceed(heartbeat)).limit(40_000).filter(reply -> !reply.isDone()).count())
                 .isEqualTo(EngineOptions.DEFAULT.maxWaiting() / 2);
-        assertThat(shares.limit(stalled, "zeta").submit(heartbeat)).isNotDone();
+        assertThat(new Chain(steps, operatorOf("zeta"), stalled, stalled).proceed(heartbeat)).isNotDone();
+    }
+
+    private static Principal operatorOf(String tenant) {
+        return Principal.person("ann", Role.OPERATOR, tenant);
     }
 
     private long acceptedOf(int commands, IntFunction<Command> command) {

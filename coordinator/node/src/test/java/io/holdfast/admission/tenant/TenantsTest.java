@@ -3,6 +3,7 @@ package io.holdfast.admission.tenant;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.holdfast.admission.Admission;
 import io.holdfast.admission.settings.LiveSettings;
 import io.holdfast.admission.settings.NamedToken;
 import io.holdfast.admission.settings.Settings;
@@ -29,6 +30,7 @@ import io.holdfast.node.config.ConfigLoader;
 import io.holdfast.node.config.Setting;
 import io.holdfast.node.engine.Nodes;
 import io.holdfast.node.engine.RunningEngine;
+import io.holdfast.node.testing.Admissions;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -46,6 +48,7 @@ class TenantsTest {
     private final LiveSettings settings = new LiveSettings(declaring("acme", "zeta"));
     private final Tenants tenants = new Tenants(settings, registry);
     private RunningEngine engine;
+    private Admission admission;
     private Coordinator all;
     private Coordinator acme;
 
@@ -54,9 +57,9 @@ class TenantsTest {
         engine = Nodes.start(ConfigLoader.load(null, Map.of(Setting.DATA, List.of(data.toString()))),
                 (call, whenDone) -> {
                 });
-        tenants.start(engine.coordinator());
-        all = tenants.viewFor(engine.coordinator(), null);
-        acme = tenants.viewFor(engine.coordinator(), "acme");
+        admission = Admissions.started(settings, tenants, engine.coordinator());
+        all = admission.coordinatorOf(Principal.of("shop", Role.OPERATOR), engine.coordinator());
+        acme = admission.coordinatorOf(new Principal("shop", Role.OPERATOR, "acme", Set.of(), null, List.of(), null), engine.coordinator());
     }
 
     @AfterEach
@@ -122,7 +125,7 @@ class TenantsTest {
     void omittingATokenDoesNotLiftIsolation() {
         settings.update(new Settings(Set.of("acme", "zeta"), Map.of("acme", reserving("acme", "pay")), List.of(),
                 Map.of(), List.of(), null));
-        Coordinator anonymous = tenants.withoutCredentials(all);
+        Coordinator anonymous = admission.coordinatorOf(Principal.TRUSTED_NETWORK, engine.coordinator());
         begin(acme, "acme:1", "");
 
         List.<Runnable>of(() -> anonymous.find("acme:1").join(), () -> cancel(anonymous, "acme:1"),
@@ -222,7 +225,7 @@ class TenantsTest {
         assertThat(registry.getMeters()).extracting(meter -> meter.getId().getTag("tenant")).containsOnly("new");
 
         settings.update(declaring());
-        assertThat(tenants.viewFor(engine.coordinator(), null)).isSameAs(engine.coordinator());
+        assertThat(registry.getMeters()).isEmpty();
     }
 
     @Test

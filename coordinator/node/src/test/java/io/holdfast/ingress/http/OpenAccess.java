@@ -21,7 +21,7 @@ final class OpenAccess {
         List<RequestFilter> all = new ArrayList<>(List.of(filters));
         all.addFirst(new AccessFilter(
                 new AccessControl(new AccessPolicy(null, TrustedNetworks.NONE, false, OperationTable.EMPTY),
-                        entrance.lifecycle()::coordinator, (engine, principal) -> engine,
+                        _ -> entrance.lifecycle().coordinator(),
                         new AuditLog(InstantSource.system()),
                         entrance.metrics().registry()),
                 new GuessLimit(InstantSource.system())));

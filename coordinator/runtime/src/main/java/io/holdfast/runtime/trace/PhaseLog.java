@@ -4,8 +4,6 @@ import io.holdfast.api.Operation;
 import io.holdfast.core.Command;
 import io.holdfast.core.Reply;
 import io.holdfast.core.Transaction;
-import io.holdfast.engine.Coordinator;
-import io.holdfast.engine.ForwardingCoordinator;
 import io.holdfast.engine.Participants;
 import io.holdfast.engine.Participants.Call;
 import io.holdfast.engine.Participants.Result;
@@ -18,7 +16,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.spi.LoggingEventBuilder;
 
-/** Logs every begin, decision and participant call at DEBUG. At other levels it installs no decorator. */
+/** Logs every begin, decision and participant call at DEBUG. */
 public final class PhaseLog {
 
     private static final Logger LOG = LoggerFactory.getLogger(PhaseLog.class);
@@ -26,8 +24,27 @@ public final class PhaseLog {
     private PhaseLog() {
     }
 
-    public static Coordinator around(Coordinator coordinator) {
-        return LOG.isDebugEnabled() ? new Requests(coordinator) : coordinator;
+    /** Logs the reply to a command, and returns it. */
+    public static CompletableFuture<Reply> of(Command command, CompletableFuture<Reply> result) {
+        if (LOG.isDebugEnabled()) {
+            switch (command) {
+                case Command.Begin _ -> log("begin", result);
+                case Command.Prepare _ -> log("prepare", result);
+                case Command.Decide _, Command.Resolve _, Command.Conclude _ -> log("decide", result);
+                default -> {
+                }
+            }
+        }
+        return result;
+    }
+
+    private static void log(String phase, CompletableFuture<Reply> result) {
+        var unused = result.thenAccept(reply -> {
+            if (reply instanceof Reply.Done done) {
+                LogFields.about(done.transaction(), LOG.atDebug()).addKeyValue("phase", phase)
+                        .addKeyValue("state", done.transaction().state()).log("accepted a request");
+            }
+        });
     }
 
     static Participants around(Participants participants) {
@@ -43,36 +60,6 @@ public final class PhaseLog {
     private static LoggingEventBuilder line(Call call, String phase) {
         return LogFields.about(call, LOG.atDebug()).addKeyValue("phase", phase).addKeyValue("branchId",
                 call.branchId());
-    }
-
-    private static final class Requests extends ForwardingCoordinator {
-
-        Requests(Coordinator next) {
-            super(next);
-        }
-
-        @Override
-        public CompletableFuture<Reply> submit(Command command) {
-            CompletableFuture<Reply> result = next.submit(command);
-            if (command instanceof Command.Begin) {
-                log("begin", result);
-            } else if (command instanceof Command.Prepare) {
-                log("prepare", result);
-            } else if (command instanceof Command.Decide || command instanceof Command.Resolve
-                    || command instanceof Command.Conclude) {
-                log("decide", result);
-            }
-            return result;
-        }
-
-        private static void log(String phase, CompletableFuture<Reply> result) {
-            var unused = result.thenAccept(reply -> {
-                if (reply instanceof Reply.Done done) {
-                    LogFields.about(done.transaction(), LOG.atDebug()).addKeyValue("phase", phase)
-                            .addKeyValue("state", done.transaction().state()).log("accepted a request");
-                }
-            });
-        }
     }
 
     private static final class Calls extends ForwardingParticipants {

@@ -1,16 +1,15 @@
 package io.holdfast.admission.access;
 
+import io.holdfast.admission.step.AdmissionStep;
+import io.holdfast.admission.step.Chain;
 import io.holdfast.api.ErrorCode;
 import io.holdfast.api.internal.BranchAddress;
 import io.holdfast.auth.AccessPolicy;
 import io.holdfast.auth.OperationClass;
 import io.holdfast.auth.Principal;
-import io.holdfast.auth.Role;
 import io.holdfast.core.BranchSpec;
 import io.holdfast.core.Command;
 import io.holdfast.core.Reply;
-import io.holdfast.engine.Coordinator;
-import io.holdfast.engine.ForwardingCoordinator;
 import io.holdfast.engine.operations.ApiProblem;
 import java.util.List;
 import java.util.Objects;
@@ -20,46 +19,45 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** Checks each command against the grants of a principal, whatever endpoint it came by, and records the principal in the transaction. */
-public final class AuthorizedCoordinator extends ForwardingCoordinator {
+public final class GrantCheck implements AdmissionStep {
 
-    private final Principal principal;
-    private final boolean isRoot;
+    private final boolean hasSettings;
 
-    public AuthorizedCoordinator(Coordinator next, Principal principal) {
-        super(seesBusinessData(principal) ? next : new RedactingCoordinator(next));
-        this.principal = principal;
-        this.isRoot = principal.equals(Principal.ROOT);
-
-    }
-
-    /** Query results still contain the keys of locked rows, which are too many to copy. Whoever writes them must ask here. */
-    public static boolean seesBusinessData(Principal principal) {
-        return principal.role() != Role.VIEWER;
+    /** @param hasSettings false on a server without a settings source, where only a console session differs from the root */
+    public GrantCheck(boolean hasSettings) {
+        this.hasSettings = hasSettings;
     }
 
     @Override
-    public CompletableFuture<Reply> submit(Command command) {
+    public CompletableFuture<Reply> admit(Command command, Chain chain) {
+        Principal principal = chain.caller();
+        if (!hasSettings && principal.actor() == null) {
+            return chain.proceed(command);
+        }
+        boolean isRoot = principal.equals(Principal.ROOT);
+        String owner = isRoot ? "" : principal.name();
         AccessPolicy.Denial denial = AccessPolicy.authorizeRole(principal,
                 command instanceof Command.Operate ? OperationClass.OPERATOR : OperationClass.TRANSACTION);
         if (denial != null) {
             return forbidden(denial.message(), denial.allowed());
         }
         return switch (command) {
-            case Command.Begin begin -> submitCalling(labelled(begin), begin.branches());
-            case Command.Register register -> submitCalling(register, register.branches());
-            case Command.Prepare prepare -> next.submit(prepare.ownedBy(isRoot ? "" : principal.name()));
+            case Command.Begin begin -> proceedCalling(labelled(begin, owner), begin.branches(), chain);
+            case Command.Register register -> proceedCalling(register, register.branches(), chain);
+            case Command.Prepare prepare -> chain.proceed(prepare.ownedBy(owner));
             case Command.Operate operate when !isRoot ->
-                next.submit(new Command.Operate(operate.gid(), operate.action(),
+                chain.proceed(new Command.Operate(operate.gid(), operate.action(),
                         principal.name() + "/" + Objects.requireNonNullElse(principal.actor(), operate.actor()),
                         operate.reason()));
-            default -> next.submit(command);
+            default -> chain.proceed(command);
         };
     }
 
-    private CompletableFuture<Reply> submitCalling(Command command, List<BranchSpec> branches) {
+    private static CompletableFuture<Reply> proceedCalling(Command command, List<BranchSpec> branches, Chain chain) {
+        Principal principal = chain.caller();
         Set<String> calls = principal.calls();
         if (calls == null) {
-            return next.submit(command);
+            return chain.proceed(command);
         }
         for (BranchSpec branch : branches) {
             for (String url : List.of(branch.forwardUrl(), branch.backwardUrl())) {
@@ -71,12 +69,12 @@ public final class AuthorizedCoordinator extends ForwardingCoordinator {
                 }
             }
         }
-        return next.submit(command);
+        return chain.proceed(command);
     }
 
     /** Replaces a label that the caller has sent, because quotas and the delivery of commit checks rely on it. */
-    private Command.Begin labelled(Command.Begin begin) {
-        return begin.with(begin.attributes().withLabel(Principal.SERVICE_LABEL, isRoot ? "" : principal.name()));
+    private static Command.Begin labelled(Command.Begin begin, String owner) {
+        return begin.with(begin.attributes().withLabel(Principal.SERVICE_LABEL, owner));
     }
 
     private static CompletableFuture<Reply> forbidden(String message, @Nullable String allowed) {

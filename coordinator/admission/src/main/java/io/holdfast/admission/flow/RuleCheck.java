@@ -2,6 +2,7 @@ package io.holdfast.admission.flow;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.holdfast.admission.step.Chain;
 import io.holdfast.admission.tenant.SwitchedTenants;
 import io.holdfast.api.TransactionKind;
 import io.holdfast.core.Attributes;
@@ -9,9 +10,7 @@ import io.holdfast.core.Command;
 import io.holdfast.core.KindTerms;
 import io.holdfast.core.Reply;
 import io.holdfast.core.Transaction;
-import io.holdfast.engine.Coordinator;
 import io.holdfast.engine.FairShare;
-import io.holdfast.engine.ForwardingCoordinator;
 import io.holdfast.engine.operations.Beginning;
 import io.holdfast.runtime.call.Baggage;
 import io.holdfast.runtime.call.ParentGid;
@@ -24,38 +23,38 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * Applies flow rules to one caller's new transactions, and to branches that switch to a tenant. Retries and nested begins are exempt, which
+ * Applies flow rules to a command that begins a transaction, or whose branches switch to a tenant. Retries and nested begins are exempt, which
  * is looked up only before a refusal.
  */
-final class LimitedCoordinator extends ForwardingCoordinator {
+final class RuleCheck {
 
+    private final Chain chain;
     private final FlowControl control;
     private final PendingBegins pending;
     private final KnownBegins known;
     private final List<String> resources;
     private final AfterCommitWork afterCommit;
 
-    LimitedCoordinator(Coordinator next, FlowControl control, PendingBegins pending, List<String> resources) {
-        super(next);
+    RuleCheck(Chain chain, FlowControl control, PendingBegins pending, List<String> resources) {
+        this.chain = chain;
         this.control = control;
         this.pending = pending;
-        this.known = new KnownBegins(next, pending);
+        this.known = new KnownBegins(chain.lookups(), pending);
         this.resources = resources;
-        this.afterCommit = new AfterCommitWork(next);
+        this.afterCommit = new AfterCommitWork(chain.lookups());
     }
 
-    @Override
-    public CompletableFuture<Reply> submit(Command command) {
+    CompletableFuture<Reply> admit(Command command) {
         if (command instanceof Command.Register register) {
             return limit(register);
         }
         // An import continues accepted work or blocks a gid.
         if (!(command instanceof Command.Begin begin) || begin.imported() != null) {
-            return next.submit(command);
+            return chain.proceed(command);
         }
         if (begin.kindTerms() instanceof KindTerms.Message) {
             // Both prepare and submit are begins.
-            return next.peek(begin.gid()).thenCompose(prepared -> prepared == null ? limit(begin) : next.submit(begin));
+            return chain.lookups().peek(begin.gid()).thenCompose(prepared -> prepared == null ? limit(begin) : chain.proceed(begin));
         }
         return limit(begin);
     }
@@ -64,11 +63,11 @@ final class LimitedCoordinator extends ForwardingCoordinator {
     private CompletableFuture<Reply> limit(Command.Register register) {
         Set<String> switched = SwitchedTenants.of(register.gid(), register.branches(), control.table().tenants());
         if (switched.isEmpty()) {
-            return next.submit(register);
+            return chain.proceed(register);
         }
-        return next.peek(register.gid()).thenCompose(open -> {
+        return chain.lookups().peek(register.gid()).thenCompose(open -> {
             if (open == null || !open.state().isUndecided()) {
-                return next.submit(register);
+                return chain.proceed(register);
             }
             Set<String> added = without(switched, tenantsOf(open));
             return tenantsOfParents(open.terms().attributes()).thenCompose(
@@ -81,14 +80,14 @@ final class LimitedCoordinator extends ForwardingCoordinator {
         return unlessRequired(control.admit(limits, FairShare.NO_TENANT, false), limits,
                 () -> afterCommit.includes(open))
                 .thenCompose(verdict -> switch (verdict) {
-                    case Verdict.Admitted admitted -> completedFuture(register).thenCompose(next::submit)
+                    case Verdict.Admitted admitted -> completedFuture(register).thenCompose(chain::proceed)
                             .whenComplete((done, failure) -> admitted.release()).copy();
                     case Verdict.Refused refused -> refuse(refused);
                 });
     }
 
     private CompletableFuture<Reply> limit(Command.Begin begin) {
-        if (admit(begin, limits(begin, Set.of())) instanceof Verdict.Admitted admitted) {
+        if (verdict(begin, limits(begin, Set.of())) instanceof Verdict.Admitted admitted) {
             return start(begin, admitted);
         }
         return tenantsOfParents(begin.attributes())
@@ -112,7 +111,7 @@ final class LimitedCoordinator extends ForwardingCoordinator {
         return all;
     }
 
-    private Verdict admit(Command.Begin begin, List<Limit> limits) {
+    private Verdict verdict(Command.Begin begin, List<Limit> limits) {
         if (AfterCommitWork.isMarked(begin.attributes())) {
             // In a queue, it could time out.
             return control.force(limits);
@@ -126,7 +125,7 @@ final class LimitedCoordinator extends ForwardingCoordinator {
 
     /** Checks again after the lookup, because a {@code THREAD} rule briefly counts a begin twice while the engine applies it. */
     private CompletableFuture<Reply> admitOrRefuse(Command.Begin begin, List<Limit> limits) {
-        return unlessRequired(admit(begin, limits), limits, () -> afterCommit.includes(begin.attributes()))
+        return unlessRequired(verdict(begin, limits), limits, () -> afterCommit.includes(begin.attributes()))
                 .thenCompose(verdict -> switch (verdict) {
                     case Verdict.Admitted admitted -> start(begin, admitted);
                     case Verdict.Refused refused -> refuse(refused);
@@ -143,7 +142,7 @@ final class LimitedCoordinator extends ForwardingCoordinator {
 
     private CompletableFuture<Reply> start(Command.Begin begin, Verdict.Admitted admitted) {
         CompletableFuture<Command.Begin> due = new CompletableFuture<>();
-        CompletableFuture<Reply> reply = due.thenCompose(admitted.delayNanos() == 0 ? next::submit : this::leaveQueue);
+        CompletableFuture<Reply> reply = due.thenCompose(admitted.delayNanos() == 0 ? chain::proceed : this::leaveQueue);
         pending.add(begin, reply);
         // The caller gets a copy: completing this stage from outside would skip the release.
         CompletableFuture<Reply> result = reply.whenComplete((done, failure) -> {
@@ -160,11 +159,11 @@ final class LimitedCoordinator extends ForwardingCoordinator {
             if (limit.rule().count() == 0) {
                 return known.isStored(begin)
                         .thenCompose(isExempt -> isExempt
-                                ? next.submit(begin)
+                                ? chain.proceed(begin)
                                 : refuse(new Verdict.Refused(limit, Limiter.UNKNOWN_DELAY_NANOS, false)));
             }
         }
-        return next.submit(begin);
+        return chain.proceed(begin);
     }
 
     private static CompletableFuture<Reply> refuse(Verdict.Refused refused) {
@@ -184,7 +183,7 @@ final class LimitedCoordinator extends ForwardingCoordinator {
     private CompletableFuture<Set<String>> tenantsIfUnfinished(String gid) {
         return gid.isEmpty()
                 ? completedFuture(Set.of())
-                : next.peek(gid)
+                : chain.lookups().peek(gid)
                         .thenApply(found -> found == null || found.state().isFinished() ? Set.of() : tenantsOf(found));
     }
 

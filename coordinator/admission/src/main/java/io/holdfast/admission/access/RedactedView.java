@@ -1,5 +1,7 @@
 package io.holdfast.admission.access;
 
+import io.holdfast.auth.Principal;
+import io.holdfast.auth.Role;
 import io.holdfast.core.Attributes;
 import io.holdfast.core.KindTerms;
 import io.holdfast.core.Payload;
@@ -14,10 +16,20 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Removes business data from query results: payloads, header values, workflow results, and dtm's custom data, which holds the input of a workflow. */
-final class RedactingCoordinator extends ForwardingCoordinator {
+public final class RedactedView extends ForwardingCoordinator {
 
-    RedactingCoordinator(Coordinator next) {
+    private RedactedView(Coordinator next) {
         super(next);
+    }
+
+    /** Redacts the results unless the caller may see business data. */
+    public static Coordinator of(Coordinator next, Principal caller) {
+        return seesBusinessData(caller) ? next : new RedactedView(next);
+    }
+
+    /** Query results still contain the keys of locked rows, which are too many to copy. Whoever writes them must ask here. */
+    public static boolean seesBusinessData(Principal caller) {
+        return caller.role() != Role.VIEWER;
     }
 
     @Override
@@ -52,7 +64,7 @@ final class RedactingCoordinator extends ForwardingCoordinator {
     @Override
     public CompletableFuture<Page> list(ListQuery query) {
         return next.list(query).thenApply(page -> new Page(
-                page.transactions().stream().map(RedactingCoordinator::redact).toList(), page.nextCursor(),
+                page.transactions().stream().map(RedactedView::redact).toList(), page.nextCursor(),
                 page.calls(),
                 page.ordinals(), page.scan()));
     }
@@ -77,7 +89,7 @@ final class RedactingCoordinator extends ForwardingCoordinator {
         @Override
         public ChangeFeed.Batch poll(int limit) {
             ChangeFeed.Batch batch = full.poll(limit);
-            return new ChangeFeed.Batch(batch.transactions().stream().map(RedactingCoordinator::redact).toList(),
+            return new ChangeFeed.Batch(batch.transactions().stream().map(RedactedView::redact).toList(),
                     batch.skipped());
         }
 

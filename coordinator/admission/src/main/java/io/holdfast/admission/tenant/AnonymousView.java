@@ -1,5 +1,6 @@
 package io.holdfast.admission.tenant;
 
+import io.holdfast.admission.step.Chain;
 import io.holdfast.api.ErrorCode;
 import io.holdfast.api.internal.TenantNames;
 import io.holdfast.core.Command;
@@ -16,24 +17,23 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Keeps callers without credentials away from declared tenants. Otherwise, omitting or revoking a token would lift its restrictions. */
-final class AnonymousCoordinator extends ForwardingCoordinator {
+final class AnonymousView extends ForwardingCoordinator {
 
     private static final RoutingCheck ROUTING = new RoutingCheck(null, branch -> false);
 
     /** Folded, because a participant's barrier table may not distinguish spellings. */
     private final Set<String> isolated;
 
-    AnonymousCoordinator(Coordinator next, Set<String> isolated) {
+    AnonymousView(Coordinator next, Set<String> isolated) {
         super(next);
-        this.isolated = isolated.stream().map(DtmIds::folded).collect(Collectors.toSet());
+        this.isolated = isolated;
     }
 
-    @Override
-    public CompletableFuture<Reply> submit(Command command) {
+    /** Applies the same rule to a command. */
+    CompletableFuture<Reply> admit(Command command, Chain chain) {
         String refusal = ROUTING.refusal(command);
         if (refusal != null) {
             return CompletableFuture.completedFuture(new Reply.Refused(ErrorCode.FORBIDDEN, refusal, null));
@@ -44,7 +44,7 @@ final class AnonymousCoordinator extends ForwardingCoordinator {
             case Command.Heartbeat heartbeat -> heartbeat.gids();
             default -> List.of();
         };
-        return unlessIsolated(ids, () -> next.submit(command));
+        return unlessIsolated(ids, () -> chain.proceed(command));
     }
 
     @Override
