@@ -104,8 +104,8 @@ class AccessMatrixTest {
     @Test
     void everyEndpointAdmitsExactlyTheCallersOfItsRow() throws IOException {
         server.coordinator.end().complete(null);
-        assertThat(server.server.routes()).hasSizeGreaterThan(50);
-        for (Route route : server.server.routes()) {
+        assertThat(server.server.httpPort().routes()).hasSizeGreaterThan(50);
+        for (Route route : server.server.httpPort().routes()) {
             for (HttpMethod method : ServerOperationsTest.methods(route)) {
                 check(method, route.patternString().replaceAll(":\\w+", "x"));
             }

@@ -36,8 +36,8 @@ class ServerOperationsTest {
     @Test
     void everyEndpointIsClassified() {
         try (TestServer server = TestServer.ready()) {
-            assertThat(server.server.routes()).hasSizeGreaterThan(50);
-            assertThat(server.server.routes().stream().flatMap(route -> methods(route).stream()
+            assertThat(server.server.httpPort().routes()).hasSizeGreaterThan(50);
+            assertThat(server.server.httpPort().routes().stream().flatMap(route -> methods(route).stream()
                     .filter(method -> !ServerOperations.TABLE.lists(method, route.patternString()))
                     .map(method -> method + " " + route.patternString()))).as("endpoints missing from ServerOperations")
                     .isEmpty();
@@ -60,7 +60,7 @@ class ServerOperationsTest {
         try (TestServer server = TestServer.trusting(network, Map.of())) {
             server.coordinator.end().complete(null);
             BlockingWebClient client = BlockingWebClient.of(server.server.url());
-            for (Route route : server.server.routes()) {
+            for (Route route : server.server.httpPort().routes()) {
                 String path = route.patternString().replaceAll(":\\w+", "x");
                 for (HttpMethod method : methods(route)) {
                     boolean isGranted = isTrusted
