@@ -27,7 +27,7 @@ class HealthChecksTest {
 
     private final CheckResult.Builder result = CheckResult.of(Risk.NODES);
 
-    private static InstanceView instance(@Nullable String version, @Nullable String tenant, String hash,
+    private static InstanceView instance(String version, @Nullable String tenant, String hash,
             String... fences) {
         return new InstanceView("stock", version, "stock", "service", tenant, true, 1, 0, true,
                 Stream.of(fences)
@@ -38,9 +38,9 @@ class HealthChecksTest {
     }
 
     @ParameterizedTest
-    @CsvSource({", FOUND", "1.9.0, FOUND", "1.10.0-SNAPSHOT, FOUND", "1.10.0, CLEAN", "2.0.0, CLEAN",
+    @CsvSource({"1.9.0, FOUND", "1.10.0-SNAPSHOT, FOUND", "1.10.0, CLEAN", "2.0.0, CLEAN",
             "unknown, INCOMPLETE"})
-    void comparesClientVersions(@Nullable String version, CheckResult.Status expected) {
+    void comparesClientVersions(String version, CheckResult.Status expected) {
         new InstanceChecks(List.of(instance(version, null, "h", "a"))).versions("1.10.0", result);
 
         assertThat(result.build().status()).isEqualTo(expected);
