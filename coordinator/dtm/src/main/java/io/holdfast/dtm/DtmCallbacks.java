@@ -3,6 +3,7 @@ package io.holdfast.dtm;
 import io.holdfast.api.Operation;
 import io.holdfast.core.Attributes;
 import io.holdfast.core.Transaction;
+import io.holdfast.dtm.format.DtmWorkflowInput;
 import io.holdfast.engine.Participants;
 import io.holdfast.runtime.call.DtmWords;
 import io.holdfast.runtime.call.ForwardingParticipants;

@@ -24,10 +24,7 @@ import io.holdfast.auth.Principal;
 import io.holdfast.config.ConfigException;
 import io.holdfast.delivery.ParticipantRouter;
 import io.holdfast.delivery.branch.WorkflowSteps;
-import io.holdfast.dtm.DtmCallOrder;
-import io.holdfast.dtm.DtmEndpoints;
-import io.holdfast.dtm.DtmGidCase;
-import io.holdfast.dtm.MigrationEndpoints;
+import io.holdfast.dtm.DtmAdapter;
 import io.holdfast.engine.Coordinator;
 import io.holdfast.ingress.api.NativeApi;
 import io.holdfast.ingress.grpc.GrpcEndpoints;
@@ -192,13 +189,8 @@ public final class HttpServer implements AutoCloseable {
     private void bindProtocols(NativeApi api, AddressGuard guard) {
         ServerBuilder builder = port.builder();
         Entrance entrance = port.entrance();
-        DtmCallOrder callOrder = new DtmCallOrder(config.dtmCalls().order());
-        DtmGidCase gids = new DtmGidCase();
-        BindableService dtm = new DtmEndpoints(entrance, guard, gids, config.limits().maxBranches(),
-                config.dtmCalls().xaRepeatMillis(), callOrder)
-                .bind(builder);
-        new MigrationEndpoints(entrance, guard, gids, config.limits().maxBranches(), config.snapshots().retention(),
-                callOrder).bind(builder);
+        BindableService dtm = new DtmAdapter(guard, config.limits().maxBranches(), config.dtmCalls().xaRepeatMillis(),
+                config.dtmCalls().order(), config.snapshots().retention()).bind(builder, entrance);
         new RestEndpoints(entrance, api, config.workers().isPaused()).bind(builder);
         new GrpcEndpoints(entrance, api, workers, config.token(), hellos, config.maxRequestBytes()).bind(builder, dtm);
         new WorkerService(workers).bind(builder);

@@ -6,6 +6,7 @@ import io.holdfast.core.BranchSpec;
 import io.holdfast.core.Command;
 import io.holdfast.core.Core;
 import io.holdfast.core.KindTerms;
+import io.holdfast.dtm.transaction.DtmTopics;
 import io.holdfast.node.testing.TestServer;
 import io.holdfast.node.testing.TestServer.Answer;
 import java.net.URLEncoder;

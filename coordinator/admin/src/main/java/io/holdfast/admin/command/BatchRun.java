@@ -19,6 +19,7 @@ import io.holdfast.engine.TransactionType;
 import io.holdfast.engine.operations.ApiProblem;
 import io.holdfast.engine.operations.Bounds;
 import io.holdfast.engine.operations.OperatorCommand;
+import io.holdfast.runtime.call.CommandLog;
 import io.holdfast.seata.translation.Incident;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -236,7 +237,8 @@ public final class BatchRun {
                     refused.add(new BatchCommand.Refusal(submitted.get(i), no.code().wireName(), no.message()));
                 }
             }
-            CommandLog.done(batch.command(), gids.size() - refused.size(), refused.size());
+            CommandLog.done(batch.command().action(), batch.command().actor(), batch.command().reason(),
+                    gids.size() - refused.size(), refused.size());
             return result(nextCursor, gids.size() - refused.size(), refused);
         });
     }

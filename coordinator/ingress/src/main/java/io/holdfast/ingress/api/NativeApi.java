@@ -2,7 +2,6 @@ package io.holdfast.ingress.api;
 
 import io.holdfast.admin.command.BatchCommand;
 import io.holdfast.admin.command.BatchRun;
-import io.holdfast.admin.command.CommandLog;
 import io.holdfast.admin.command.Consequences;
 import io.holdfast.admission.access.Session;
 import io.holdfast.admission.address.AddressGuard;
@@ -18,6 +17,7 @@ import io.holdfast.engine.operations.Bounds;
 import io.holdfast.engine.operations.NativeOperations;
 import io.holdfast.engine.operations.OperatorCommand;
 import io.holdfast.runtime.Lifecycle;
+import io.holdfast.runtime.call.CommandLog;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
