@@ -5,7 +5,6 @@ import io.holdfast.admission.address.AddressRejected;
 import io.holdfast.admission.address.ParticipantUrl;
 import io.holdfast.admission.address.ServiceLookup;
 import io.holdfast.api.Operation;
-import io.holdfast.core.Attributes.Header;
 import io.holdfast.engine.Participants;
 import io.holdfast.runtime.call.LogFields;
 import io.holdfast.runtime.process.OpenFiles;
@@ -34,15 +33,14 @@ public final class HttpParticipants implements Participants, AutoCloseable {
     /** A participant sets this header to {@code true} if an earlier call has already succeeded. */
     public static final String ALREADY_DONE_HEADER = "holdfast-already-done";
 
-    /** The due time of a delayed message. A coordinator with rules 2 to 4 relies on its workers to wait for it. */
-    private static final String DUE_HEADER = "holdfast-due";
-
     /** Answers are a word or a short error; a whole page is not needed. */
     public static final int MAX_RESPONSE_BYTES = 64 << 10;
 
     private static final Logger LOG = LoggerFactory.getLogger(HttpParticipants.class);
     /** The HTTP client's own timer gets so much time before ours ends the call. */
     private static final int GRACE_MILLIS = 250;
+    private static final Duration[] LATENCY_BOUNDS = {Duration.ofMillis(1), Duration.ofMillis(5), Duration.ofMillis(20),
+            Duration.ofMillis(100), Duration.ofMillis(500), Duration.ofSeconds(3), Duration.ofSeconds(30)};
 
     private final AddressGuard guard;
     private final MeterRegistry meters;
@@ -86,22 +84,7 @@ public final class HttpParticipants implements Participants, AutoCloseable {
         call(call, true, whenDone);
     }
 
-    /** How long a delayed message has to wait. */
-    private static long notDueMillis(Call call) {
-        for (Header header : call.headers()) {
-            if (header.name().equals(DUE_HEADER)) {
-                return Long.parseLong(header.value()) - System.currentTimeMillis();
-            }
-        }
-        return 0;
-    }
-
     private void call(Call call, boolean hangsUp, Consumer<Result> whenDone) {
-        long notDue = notDueMillis(call);
-        if (notDue > 0) {
-            whenDone.accept(new Result.Ongoing("this message is not due yet", notDue));
-            return;
-        }
         long startNanos = System.nanoTime();
         underWay.incrementAndGet();
         CompletableFuture<Result> result = new CompletableFuture<>();
@@ -148,9 +131,6 @@ public final class HttpParticipants implements Participants, AutoCloseable {
                         .tag("op", key.operation().wireName()).tag("result", key.result())
                         .serviceLevelObjectives(LATENCY_BOUNDS).register(meters));
     }
-
-    private static final Duration[] LATENCY_BOUNDS = {Duration.ofMillis(1), Duration.ofMillis(5), Duration.ofMillis(20),
-            Duration.ofMillis(100), Duration.ofMillis(500), Duration.ofSeconds(3), Duration.ofSeconds(30)};
 
     /** Closes all connections; calls in progress end as unknown. */
     @Override

@@ -127,7 +127,7 @@ public final class Admission {
                             + ": correct cluster.members";
                 } else if (foreign != null) {
                     mistaken = "the node at " + other.api() + " is " + answer.node() + " of another cluster, "
-                            + answer.groupOrNone() + ": " + foreign + ". Correct cluster.members";
+                            + answer.group() + ": " + foreign + ". Correct cluster.members";
                 } else {
                     answers.put(other.id(), answer);
                 }
@@ -144,7 +144,7 @@ public final class Admission {
             if (leader != null && !leader.id().equals(cluster.node())) {
                 try {
                     LOG.atInfo().addKeyValue("leader", leader.id()).log("this node has no log: fetching a snapshot");
-                    taker.take(leader.api(), answer.groupOrNone());
+                    taker.take(leader.api(), answer.group());
                     return true;
                 } catch (IOException e) {
                     LOG.atWarn().addKeyValue("leader", leader.id()).addKeyValue("cause", e.toString())

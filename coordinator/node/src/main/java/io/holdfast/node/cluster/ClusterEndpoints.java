@@ -20,7 +20,6 @@ import io.holdfast.engine.group.GroupId;
 import io.holdfast.ingress.http.ServerMetrics;
 import io.holdfast.node.config.ClusterConfig;
 import io.holdfast.protocol.Answers;
-import io.holdfast.runtime.Leadership;
 import io.netty.util.AsciiString;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
@@ -70,11 +69,7 @@ public final class ClusterEndpoints {
         }
         ObjectNode body = Answers.object().put("node", known.config().node())
                 .put("standing", known.standing().get().wireName()).put(MemberClient.CORE_VERSION, Core.VERSION);
-        switch (known.leadership().place()) {
-            case Leadership.Place.Here here -> body.put("leader", known.config().node());
-            case Leadership.Place.There there -> body.put("leader", there.node());
-            case Leadership.Place.Nowhere nowhere -> body.putNull("leader");
-        }
+        body.put("leader", known.leader());
         GroupId id = known.group().get();
         body.put("group", id.isKnown() ? id.value().toString() : null);
         Foundation foundation = known.foundation().get();
@@ -141,7 +136,7 @@ public final class ClusterEndpoints {
         if (asking == null) {
             return group.isKnown()
                     ? "a node without an ID requested a snapshot of cluster " + group
-                            + ": it belongs to another cluster, or runs a version that predates cluster IDs"
+                            + ": it belongs to another cluster"
                     : null;
         }
         try {

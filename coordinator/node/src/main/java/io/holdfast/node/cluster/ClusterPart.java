@@ -23,4 +23,14 @@ import org.jspecify.annotations.Nullable;
  */
 public record ClusterPart(ClusterConfig config, CurrentMembers members, Leadership leadership, LongSupplier term,
         Supplier<Standing> standing, SnapshotSource snapshots, MemberChanges changes,
-        Supplier<@Nullable Foundation> foundation, GroupView view, Supplier<GroupId> group) {}
+        Supplier<@Nullable Foundation> foundation, GroupView view, Supplier<GroupId> group) {
+
+    /** The id of the leader; null if this node knows none. */
+    public @Nullable String leader() {
+        return switch (leadership.place()) {
+            case Leadership.Place.Here here -> config.node();
+            case Leadership.Place.There there -> there.node();
+            case Leadership.Place.Nowhere nowhere -> null;
+        };
+    }
+}

@@ -8,7 +8,6 @@ import io.holdfast.admin.monitoring.Monitoring;
 import io.holdfast.auth.AccessToken;
 import io.holdfast.node.config.ClusterConfig;
 import io.holdfast.protocol.Answers;
-import io.holdfast.runtime.Leadership;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.time.DateTimeException;
@@ -49,11 +48,7 @@ public final class ClusterSurvey implements Monitoring.Cluster {
     }
 
     private ObjectNode collect() {
-        String leaderId = switch (cluster.leadership().place()) {
-            case Leadership.Place.Here here -> cluster.config().node();
-            case Leadership.Place.There there -> there.node();
-            case Leadership.Place.Nowhere nowhere -> "";
-        };
+        String leaderId = cluster.leader();
         List<ClusterConfig.Member> members = cluster.members().all();
         // The leader is asked first, so that entries written during the survey do not count as lag.
         ObjectNode leader = members.stream().filter(member -> member.id().equals(leaderId)).findAny().map(this::status)
@@ -91,9 +86,7 @@ public final class ClusterSurvey implements Monitoring.Cluster {
             HttpResponse<String> response = client.get(member.api(), Monitoring.NODE_PATH);
             long halfTripMillis = (System.nanoTime() - sentNanos) / 2_000_000;
             if (response.statusCode() != HttpStatus.OK.code()) {
-                return problem(true, response.statusCode() == HttpStatus.NOT_FOUND.code()
-                        ? "it runs an earlier version, which does not report its status"
-                        : "it responded with status " + response.statusCode());
+                return problem(true, "it responded with status " + response.statusCode());
             }
             if (!(Answers.JSON.readTree(response.body()) instanceof ObjectNode status)
                     || !status.path("id").asText().equals(member.id())) {

@@ -19,7 +19,7 @@ public final class CurrentMembers {
 
     private final ClusterConfig config;
     private volatile List<ClusterConfig.Member> members;
-    private volatile boolean areTold;
+    private volatile boolean areFromLog;
     private volatile List<ClusterConfig.Member> warnedOf = List.of();
 
     public CurrentMembers(ClusterConfig config) {
@@ -32,6 +32,11 @@ public final class CurrentMembers {
         return members;
     }
 
+    /** All but this node. */
+    public List<ClusterConfig.Member> others() {
+        return members.stream().filter(member -> !member.id().equals(config.node())).toList();
+    }
+
     /** The member with this id; empty if there is none, or it was removed. */
     public Optional<ClusterConfig.Member> find(String id) {
         return members.stream().filter(member -> member.id().equals(id)).findFirst();
@@ -39,14 +44,14 @@ public final class CurrentMembers {
 
     /** Whether the log of this node lists the members, and this node is not among them. */
     public boolean lacksSelf() {
-        return areTold && find(config.node()).isEmpty();
+        return areFromLog && find(config.node()).isEmpty();
     }
 
     /** Takes the members from the log of this node. */
     public void told(List<RaftSettings.Peer> peers) {
         List<ClusterConfig.Member> now = peers.stream().map(CurrentMembers::member).toList();
         members = now;
-        areTold = true;
+        areFromLog = true;
         if (!new HashSet<>(now).equals(new HashSet<>(config.members())) && !now.equals(warnedOf)) {
             warnedOf = now;
             LOG.atWarn().addKeyValue("members", text(now)).addKeyValue("configured", text(config.members()))

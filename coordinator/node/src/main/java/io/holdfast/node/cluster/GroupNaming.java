@@ -13,8 +13,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gives an id to a group that was founded before groups had ids. The leader does it as soon as every member runs a version that supports
- * ids: from then on the group refuses nodes without this support. For one thread, which it blocks.
+ * Gives an id to a group that was founded before groups had ids. The leader does it as soon as every member responds.
+ * For one thread, which it blocks.
  */
 public final class GroupNaming {
 
@@ -22,14 +22,11 @@ public final class GroupNaming {
     private static final long ASK_AGAIN_MILLIS = 2_000;
 
     private final CurrentMembers members;
-    private final String self;
     private final Leadership leadership;
     private final Admission.Asker asker;
 
-    /** @param self id of this node */
-    public GroupNaming(CurrentMembers members, String self, Leadership leadership, Admission.Asker asker) {
+    public GroupNaming(CurrentMembers members, Leadership leadership, Admission.Asker asker) {
         this.members = members;
-        this.self = self;
         this.leadership = leadership;
         this.asker = asker;
     }
@@ -39,7 +36,7 @@ public final class GroupNaming {
         while (isNeeded.getAsBoolean() && !log.group().isKnown()) {
             switch (leadership.place()) {
                 case Leadership.Place.Here here -> {
-                    if (allKnowIds()) {
+                    if (allRespond()) {
                         log.giveGroup(GroupId.forRunningGroup());
                     }
                 }
@@ -55,14 +52,10 @@ public final class GroupNaming {
         }
     }
 
-    private boolean allKnowIds() throws InterruptedException {
-        for (ClusterConfig.Member member : members.all()) {
-            if (member.id().equals(self)) {
-                continue;
-            }
+    private boolean allRespond() throws InterruptedException {
+        for (ClusterConfig.Member member : members.others()) {
             try {
-                MemberClient.Member answer = asker.ask(member.api());
-                if (answer.group() == null || !isOwn(answer, member.id())) {
+                if (!isOwn(asker.ask(member.api()), member.id())) {
                     return false;
                 }
             } catch (IOException e) {
@@ -77,7 +70,7 @@ public final class GroupNaming {
         try {
             MemberClient.Member answer = asker.ask(leader.api());
             GroupId group = answer.group();
-            if (group != null && group.isKnown() && isOwn(answer, leader.node())) {
+            if (group.isKnown() && isOwn(answer, leader.node())) {
                 log.groupGiven(group);
             }
         } catch (IOException e) {

@@ -2,7 +2,6 @@ package io.holdfast.node.cluster;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.holdfast.auth.AccessToken;
-import io.holdfast.config.tls.Trust;
 import io.holdfast.engine.group.GroupId;
 import io.holdfast.protocol.Answers;
 import io.holdfast.raft.MemberProgress;
@@ -76,12 +75,7 @@ public final class GroupView implements AutoCloseable {
         this.leadership = leadership;
         this.own = own;
         this.token = token;
-        HttpClient.Builder builder = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1)
-                .connectTimeout(ANSWER_LIMIT);
-        if (trust != null) {
-            builder.sslContext(Trust.context(trust));
-        }
-        this.http = builder.build();
+        this.http = MemberClient.http(trust, ANSWER_LIMIT);
     }
 
     /** The state of this node. */
@@ -127,7 +121,7 @@ public final class GroupView implements AutoCloseable {
         });
     }
 
-    /** A leader lists only voting members. One of an early release lists none. */
+    /** A leader lists only voting members. The list is empty if it has lost the leadership while it answered. */
     private Readiness asFollowerOf(NodeReport leader) {
         boolean isCaughtUp = leader.progress().stream().anyMatch(member -> member.id().equals(node) && member.isUp()
                 && member.missingEntries() != MemberProgress.UNKNOWN && member.missingEntries() <= MAX_MISSING_ENTRIES);
@@ -166,8 +160,7 @@ public final class GroupView implements AutoCloseable {
             JsonNode body = Answers.JSON.readTree(response.body());
             String other = body.path("group").asText("");
             GroupId known = group.get();
-            if (known.isKnown() && !other.isEmpty() && !other.equals("null")
-                    && !other.equals(known.value().toString())) {
+            if (known.isKnown() && !other.isEmpty() && !other.equals(known.value().toString())) {
                 throw new IOException(response.uri() + " belongs to cluster " + other + ", not to " + known);
             }
             return NodeReport.read(body);

@@ -23,7 +23,6 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -56,12 +55,16 @@ public final class MemberClient implements AutoCloseable {
      */
     public MemberClient(@Nullable AccessToken token, @Nullable X509TrustManager trust) {
         this.token = token;
+        this.http = http(trust, CONNECT_LIMIT);
+    }
+
+    static HttpClient http(@Nullable X509TrustManager trust, Duration connectLimit) {
         HttpClient.Builder builder = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1)
-                .connectTimeout(CONNECT_LIMIT);
+                .connectTimeout(connectLimit);
         if (trust != null) {
             builder.sslContext(Trust.context(trust));
         }
-        http = builder.build();
+        return builder.build();
     }
 
     /**
@@ -107,16 +110,11 @@ public final class MemberClient implements AutoCloseable {
      * @param leader     the leader that it knows; null for none
      * @param members    the members that it knows
      * @param foundation the backup with which it can found a group, or has founded it; null for none
-     * @param group      the group to which it belongs, or which it would found; null if its version does not know group ids
+     * @param group      the group to which it belongs, or which it would found
      * @param coreVersion the newest core version that it knows
      */
     public record Member(String node, Standing standing, @Nullable String leader, List<ClusterConfig.Member> members,
-            @Nullable Foundation foundation, @Nullable GroupId group, int coreVersion) {
-
-        /** A group founded by a node of an earlier version has no id. */
-        GroupId groupOrNone() {
-            return group == null ? GroupId.NONE : group;
-        }
+            @Nullable Foundation foundation, GroupId group, int coreVersion) {
 
         /** The leader that it knows, with its addresses; null for none. */
         ClusterConfig.@Nullable Member findLeader() {
@@ -126,15 +124,20 @@ public final class MemberClient implements AutoCloseable {
 
     /** @throws IOException if the node does not answer, or is a single server */
     public Member ask(URI api) throws IOException, InterruptedException {
-        HttpResponse<String> response = answer(request(api, ClusterEndpoints.MEMBERS, ANSWER_LIMIT));
+        HttpResponse<String> response = get(api, ClusterEndpoints.MEMBERS);
         JsonNode body = Answers.JSON.readTree(response.body());
         if (response.statusCode() != OK || !body.path("node").isTextual()) {
             throw new IOException(api + " is not a cluster node: status " + response.statusCode());
         }
+        JsonNode group = body.path("group");
+        if (group.isMissingNode()) {
+            throw new IOException(api + " runs a release without cluster IDs, which cannot share a cluster with this one");
+        }
         try {
             return new Member(body.path("node").asText(), Standing.ofWire(body.path("standing").asText()),
-                    body.path("leader").asText(null), members(body),
-                    foundation(body.path("foundation")), group(body.path("group")), body.path(CORE_VERSION).asInt(1));
+                    body.path("leader").asText(null), body.path("members").valueStream().map(MemberClient::member).toList(),
+                    foundation(body.path("foundation")), group.isNull() ? GroupId.NONE : GroupId.parse(group.asText()),
+                    body.path(CORE_VERSION).asInt());
         } catch (IllegalArgumentException | ConfigException e) {
             throw new IOException(api + ": " + e.getMessage(), e);
         }
@@ -146,7 +149,7 @@ public final class MemberClient implements AutoCloseable {
      * @throws IOException if the node does not respond in time
      */
     public HttpResponse<String> get(URI api, String path) throws IOException, InterruptedException {
-        return answer(request(api, path, ANSWER_LIMIT));
+        return answer(authorized(HttpRequest.newBuilder(api.resolve(path)).timeout(ANSWER_LIMIT)));
     }
 
     /**
@@ -168,7 +171,7 @@ public final class MemberClient implements AutoCloseable {
 
     /** @throws IOException if the node does not respond, or has no settings */
     NodeSettings settings(URI api) throws IOException, InterruptedException {
-        HttpResponse<String> response = answer(request(api, SettingsEndpoints.COPY_PATH, ANSWER_LIMIT));
+        HttpResponse<String> response = get(api, SettingsEndpoints.COPY_PATH);
         JsonNode body = Answers.JSON.readTree(response.body());
         if (response.statusCode() != OK || !body.path("text").isTextual()) {
             throw new IOException(api + " has no settings: status " + response.statusCode());
@@ -182,15 +185,10 @@ public final class MemberClient implements AutoCloseable {
         return said.isObject() ? new Foundation(said.path("backup").asText(), said.path("cut").asLong()) : null;
     }
 
-    private static @Nullable GroupId group(JsonNode said) {
-        return said.isMissingNode() ? null : said.isNull() ? GroupId.NONE : GroupId.parse(said.asText());
-    }
-
-    private static List<ClusterConfig.Member> members(JsonNode body) {
-        List<ClusterConfig.Member> members = new ArrayList<>();
-        body.path("members").forEach(member -> members.add(ClusterConfig.Member.parse(member.path("id").asText() + " "
-                + member.path("log").asText() + " " + member.path("api").asText())));
-        return members;
+    /** @throws ConfigException if the object describes no member */
+    static ClusterConfig.Member member(JsonNode json) {
+        return ClusterConfig.Member
+                .parse(json.path("id").asText() + " " + json.path("log").asText() + " " + json.path("api").asText());
     }
 
     /**
@@ -216,10 +214,6 @@ public final class MemberClient implements AutoCloseable {
             sent.cancel(true);
             throw new IOException("no response from " + request.uri() + ": " + e, e);
         }
-    }
-
-    private HttpRequest request(URI api, String path, Duration limit) {
-        return authorized(HttpRequest.newBuilder(api.resolve(path)).timeout(limit).GET());
     }
 
     private HttpRequest authorized(HttpRequest.Builder request) {

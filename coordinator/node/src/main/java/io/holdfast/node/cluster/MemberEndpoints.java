@@ -1,7 +1,6 @@
 package io.holdfast.node.cluster;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.linecorp.armeria.common.AggregatedHttpResponse;
@@ -116,9 +115,7 @@ public final class MemberEndpoints {
             throws InterruptedException {
         ClusterConfig.Member added;
         try {
-            JsonNode order = Answers.JSON.readTree(body);
-            added = ClusterConfig.Member.parse(order.path("id").asText() + " " + order.path("log").asText() + " "
-                    + order.path("api").asText());
+            added = MemberClient.member(Answers.JSON.readTree(body));
         } catch (JsonProcessingException | ConfigException e) {
             return Answers.error(ErrorCode.INVALID, "invalid member", ALLOWED);
         }
@@ -148,9 +145,9 @@ public final class MemberEndpoints {
                         return "the node at " + added.api() + " is " + found.node() + ", not " + added.id();
                     }
                     if (found.standing() == Standing.APPLICANT) {
-                        return found.groupOrNone().equals(group)
+                        return found.group().equals(group)
                                 ? ""
-                                : added.id() + " belongs to cluster " + found.groupOrNone() + ", not to " + group
+                                : added.id() + " belongs to cluster " + found.group() + ", not to " + group
                                         + ": start it with an empty data directory and this cluster's members";
                     }
                     // A node that has just begun its log considers itself a member until the log lists the members.

@@ -81,8 +81,8 @@ public final class MissingSettingsGuard implements AutoCloseable {
     private static List<String> nodesWithSettings(ClusterPart cluster, MemberClient client)
             throws InterruptedException {
         List<String> nodes = new ArrayList<>();
-        for (ClusterConfig.Member member : cluster.members().all()) {
-            if (!member.id().equals(cluster.config().node()) && hasSettings(member, client)) {
+        for (ClusterConfig.Member member : cluster.members().others()) {
+            if (hasSettings(member, client)) {
                 nodes.add(member.id());
             }
         }

@@ -28,7 +28,7 @@ public record NodeReport(boolean serves, boolean hasRoom, List<MemberProgress> p
         progress = List.copyOf(progress);
     }
 
-    /** @param body the answer of a node about its group; a node of an older version reports only the leader that it knows */
+    /** @param body the answer of a node about its group */
     static NodeReport read(JsonNode body) {
         String leader = body.path("leader").asText("");
         boolean leads = !leader.isEmpty() && leader.equals(body.path("node").asText());
@@ -40,7 +40,7 @@ public record NodeReport(boolean serves, boolean hasRoom, List<MemberProgress> p
                         member.path(UP).asBoolean()));
             }
         }
-        return new NodeReport(leads && body.path(SERVES).asBoolean(true), body.path(HAS_ROOM).asBoolean(true),
+        return new NodeReport(leads && body.path(SERVES).asBoolean(), body.path(HAS_ROOM).asBoolean(),
                 progress);
     }
 

@@ -48,7 +48,7 @@ record OtherNodes(ClusterConfig config, @Nullable Foundation own, Map<String, Me
 
     /**
      * The id with which this group begins, as far as this node knows. If a node has begun, it is that node's id; otherwise the first member
-     * chooses it. None if a node runs a version without group ids.
+     * chooses it.
      *
      * @param drawn the random id of this node
      */
@@ -56,20 +56,17 @@ record OtherNodes(ClusterConfig config, @Nullable Foundation own, Map<String, Me
         Optional<MemberClient.Member> begun = answers.values().stream()
                 .filter(member -> member.standing().hasLog()).findFirst();
         if (begun.isPresent()) {
-            return begun.get().groupOrNone();
-        }
-        if (answers.values().stream().anyMatch(member -> member.group() == null)) {
-            return GroupId.NONE;
+            return begun.get().group();
         }
         String first = config.members().stream().map(ClusterConfig.Member::id).min(Comparator.naturalOrder())
                 .orElseThrow();
         MemberClient.Member answer = answers.get(first);
-        return first.equals(config.node()) ? drawn : answer == null ? GroupId.NONE : answer.groupOrNone();
+        return first.equals(config.node()) ? drawn : answer == null ? GroupId.NONE : answer.group();
     }
 
     /** Whether the others would begin, or have begun, with this id. */
     boolean agreeOn(GroupId group) {
-        return answers.values().stream().allMatch(member -> member.groupOrNone().equals(group));
+        return answers.values().stream().allMatch(member -> member.group().equals(group));
     }
 
     /** Whether a snapshot of the leader may replace the store of this node: the store must contain nothing that the group lacks. */

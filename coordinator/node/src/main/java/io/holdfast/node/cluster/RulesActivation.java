@@ -17,14 +17,11 @@ public final class RulesActivation {
     private static final long ASK_AGAIN_MILLIS = 1_000;
 
     private final CurrentMembers members;
-    private final String self;
     private final Leadership leadership;
     private final Admission.Asker asker;
 
-    /** @param self id of this node */
-    public RulesActivation(CurrentMembers members, String self, Leadership leadership, Admission.Asker asker) {
+    public RulesActivation(CurrentMembers members, Leadership leadership, Admission.Asker asker) {
         this.members = members;
-        this.self = self;
         this.leadership = leadership;
         this.asker = asker;
     }
@@ -41,9 +38,9 @@ public final class RulesActivation {
     }
 
     private boolean allKnowThem() throws InterruptedException {
-        for (ClusterConfig.Member member : members.all()) {
+        for (ClusterConfig.Member member : members.others()) {
             try {
-                if (!member.id().equals(self) && asker.ask(member.api()).coreVersion() < Core.VERSION) {
+                if (asker.ask(member.api()).coreVersion() < Core.VERSION) {
                     return false;
                 }
             } catch (IOException e) {

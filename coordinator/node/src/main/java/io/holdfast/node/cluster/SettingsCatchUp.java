@@ -64,10 +64,10 @@ public final class SettingsCatchUp implements AutoCloseable {
         if (reloader.live().status().mayBeOutdated(Instant.now())) {
             caughtUpWith.clear();
         }
-        for (ClusterConfig.Member member : cluster.members().all()) {
+        for (ClusterConfig.Member member : cluster.members().others()) {
             try {
-                if (!member.id().equals(cluster.config().node()) && !caughtUpWith.contains(member.id())
-                        && client.ask(member.api()).groupOrNone().equals(cluster.group().get())) {
+                if (!caughtUpWith.contains(member.id())
+                        && client.ask(member.api()).group().equals(cluster.group().get())) {
                     MemberClient.NodeSettings offered = client.settings(member.api());
                     reloader.adopt(member.id(), offered.copy());
                     reloader.inherit(offered.reservations());

@@ -9,7 +9,7 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -150,17 +150,7 @@ final class SnapshotArchive {
         }
         Files.createDirectories(file.resolveSibling("."));
         try (FileChannel out = FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
-            for (long left = bytes; left > 0;) {
-                int read = in.read(chunk, 0, (int) Math.min(left, chunk.length));
-                if (read < 0) {
-                    throw new IOException("the snapshot is truncated in file " + name);
-                }
-                ByteBuffer piece = ByteBuffer.wrap(chunk, 0, read);
-                while (piece.hasRemaining()) {
-                    out.write(piece);
-                }
-                left -= read;
-            }
+            copy(in, Channels.newOutputStream(out), bytes, chunk);
             out.force(true);
         }
     }

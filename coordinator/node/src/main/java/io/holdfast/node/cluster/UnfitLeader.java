@@ -3,7 +3,6 @@ package io.holdfast.node.cluster;
 import io.holdfast.raft.MemberProgress;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -95,15 +94,14 @@ public final class UnfitLeader {
             return;
         }
         waitsForRoom = LOOKS_BETWEEN;
-        Optional<String> next = Optional.empty();
         for (MemberProgress other : others(members)) {
-            if (next.isEmpty() && other.isUp() && lead.hasRoom(other.id())) {
-                next = Optional.of(other.id());
+            if (other.isUp() && lead.hasRoom(other.id())) {
+                if (lead.handOver(other.id())) {
+                    LOG.atWarn().addKeyValue("leader", other.id())
+                            .log("transferred leadership, because this node has no disk space for new transactions");
+                }
+                return;
             }
-        }
-        if (next.isPresent() && lead.handOver(next.get())) {
-            LOG.atWarn().addKeyValue("leader", next.get())
-                    .log("transferred leadership, because this node has no disk space for new transactions");
         }
     }
 

@@ -341,7 +341,7 @@ public final class ClusterNode implements RunningEngine {
 
     private void activateRules(Engine engine) {
         try (MemberClient client = newClient()) {
-            new RulesActivation(members, cluster.node(), leaders, client::ask).await(engine, () -> {
+            new RulesActivation(members, leaders, client::ask).await(engine, () -> {
                 Life now = life;
                 return now != null && now.engine() == engine;
             });
@@ -352,7 +352,7 @@ public final class ClusterNode implements RunningEngine {
 
     private void giveGroup(RaftLog log) {
         try (MemberClient client = newClient()) {
-            new GroupNaming(members, cluster.node(), leaders, client::ask).await(log, () -> {
+            new GroupNaming(members, leaders, client::ask).await(log, () -> {
                 Life now = life;
                 return now != null && now.log() == log;
             });

@@ -16,7 +16,6 @@ import io.holdfast.auth.AccessToken;
 import io.holdfast.node.cluster.ClusterPart;
 import io.holdfast.node.cluster.GroupHeaders;
 import io.holdfast.node.config.ClusterConfig;
-import io.holdfast.runtime.Leadership;
 import io.holdfast.seata.Cluster;
 import java.net.URI;
 import java.time.Duration;
@@ -73,16 +72,12 @@ final class RelayClient implements Cluster, AutoCloseable {
 
     @Override
     public @Nullable String leader() {
-        return switch (cluster.leadership().place()) {
-            case Leadership.Place.Here here -> self();
-            case Leadership.Place.There there -> there.node();
-            case Leadership.Place.Nowhere nowhere -> null;
-        };
+        return cluster.leader();
     }
 
     @Override
     public List<String> others() {
-        return cluster.members().all().stream().map(ClusterConfig.Member::id).filter(id -> !id.equals(self())).toList();
+        return cluster.members().others().stream().map(ClusterConfig.Member::id).toList();
     }
 
     @Override

@@ -43,7 +43,7 @@ class AdmissionTest {
     /** With whom the others are configured. */
     private List<ClusterConfig.Member> configured = config.members();
     private final Map<URI, MemberClient.Member> others = new ConcurrentHashMap<>();
-    /** To which each of the others belongs, or which it would found; none if it is of a version that knows no ids of groups. */
+    /** To which each of the others belongs, or which it would found; by default the one that this node proposes. */
     private final Map<String, GroupId> groups = new ConcurrentHashMap<>();
     private volatile GroupId proposed = GroupId.NONE;
     private final AtomicInteger asked = new AtomicInteger();
@@ -59,7 +59,7 @@ class AdmissionTest {
 
     private void is(String id, Standing standing, @Nullable Foundation foundation, @Nullable String leader) {
         others.put(config.member(id).api(),
-                new MemberClient.Member(id, standing, leader, configured, foundation, groups.get(id), 1));
+                new MemberClient.Member(id, standing, leader, configured, foundation, GroupId.NONE, 1));
     }
 
     private void is(String id, Standing standing, @Nullable Foundation foundation) {
@@ -72,7 +72,8 @@ class AdmissionTest {
         if (answer == null) {
             throw new IOException("nobody is there");
         }
-        return answer;
+        return new MemberClient.Member(answer.node(), answer.standing(), answer.leader(), answer.members(),
+                answer.foundation(), groups.getOrDefault(answer.node(), proposed), answer.coreVersion());
     }
 
     @Test

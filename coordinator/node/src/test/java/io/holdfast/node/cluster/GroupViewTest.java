@@ -8,7 +8,6 @@ import io.holdfast.engine.group.GroupId;
 import io.holdfast.node.config.ClusterConfig;
 import io.holdfast.node.testing.TestServer;
 import io.holdfast.node.testing.TestServer.Answer;
-import io.holdfast.protocol.Answers;
 import io.holdfast.raft.MemberProgress;
 import io.holdfast.runtime.Leadership;
 import java.net.URI;
@@ -146,13 +145,5 @@ class GroupViewTest {
             ofLeader.renew(new AccessToken("correct-horse-battery\nstaple-battery-horse"));
             assertThat(ready(node)).isEqualTo("200 ready");
         }
-    }
-
-    @Test
-    void aLeaderOfAnOlderVersionIsTakenToServe() throws Exception {
-        NodeReport old = NodeReport.read(
-                Answers.JSON.readTree("{\"node\":\"n2\",\"leader\":\"n2\",\"members\":[{\"id\":\"n2\"}]}"));
-        assertThat(old).isEqualTo(new NodeReport(true, true, List.of()));
-        assertThat(NodeReport.read(Answers.JSON.readTree("{\"node\":\"n1\",\"leader\":\"n2\"}")).serves()).isFalse();
     }
 }
