@@ -6,7 +6,7 @@ import io.holdfast.delivery.ParticipantRouter;
 import io.holdfast.delivery.scaling.Autoscaler;
 import io.holdfast.delivery.scaling.ExternalWorkers;
 import io.holdfast.delivery.scaling.LocalWorkers;
-import io.holdfast.delivery.scaling.ScalingBounds;
+import io.holdfast.delivery.scaling.ScalingRule;
 import io.holdfast.delivery.scaling.ScalingSchedule;
 import io.holdfast.delivery.worker.WorkerPool;
 import io.holdfast.discovery.DiscoveryConfig;
@@ -45,7 +45,7 @@ final class ScalingSetup {
         schedule.monitor(registry, Math.max(workers.mostLocal(), workers.maxExternal()));
         if (workers.maxExternal() > 0) {
             return new Autoscaler(pool, () -> waiting(running), schedule::workers,
-                    ScalingBounds.between(workers.minExternal(), workers.maxExternal()),
+                    new ScalingRule(workers.minExternal(), workers.maxExternal()),
                     new ExternalWorkers(() -> isLeader(running), () -> pool.workers().size(), registry));
         }
         if (!workers.startsLocal()) {
@@ -62,7 +62,7 @@ final class ScalingSetup {
             arguments.addAll(discovery.arguments());
         }
         return new Autoscaler(pool, () -> waiting(running),
-                schedule::workers, ScalingBounds.between(workers.leastLocal(), workers.mostLocal()),
+                schedule::workers, new ScalingRule(workers.leastLocal(), workers.mostLocal()),
                 new LocalWorkers(main, arguments,
                         () -> environment(settings.token(), discovery)));
     }

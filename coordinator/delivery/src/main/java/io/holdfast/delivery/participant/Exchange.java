@@ -13,6 +13,7 @@ import com.linecorp.armeria.common.logging.RequestLogAccess;
 import com.linecorp.armeria.common.logging.RequestLogProperty;
 import io.holdfast.admission.address.AddressGuard;
 import io.holdfast.admission.address.ParticipantUrl;
+import io.holdfast.core.Attributes;
 import io.holdfast.engine.Participants.Call;
 import io.holdfast.engine.Participants.Result;
 import io.holdfast.engine.Participants.Trouble;
@@ -28,8 +29,6 @@ import org.jspecify.annotations.Nullable;
 /** One call in progress: finds an address, sends the request and reads the answer. */
 final class Exchange implements Attempt {
 
-    /** Prefix of the names of dtm's wires. */
-    private static final String DTM = "dtm-";
     /** How many kept connections in a row may turn out to be closed. */
     private static final int MAX_REPLACED = 3;
 
@@ -61,7 +60,7 @@ final class Exchange implements Attempt {
 
     /** Whether the transaction came over a wire of dtm, whose conventions then apply. */
     static boolean isOfDtm(Call call) {
-        return call.wire().startsWith(DTM);
+        return call.wire().startsWith(Attributes.DTM_PREFIX);
     }
 
     @Override

@@ -13,6 +13,7 @@ import io.holdfast.engine.Participants.Call;
 import io.holdfast.engine.Participants.Result;
 import io.holdfast.engine.Participants.Trouble;
 import io.holdfast.protocol.CleanText;
+import io.holdfast.protocol.dtm.DtmErrors;
 import io.holdfast.runtime.call.DtmWords;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
@@ -26,7 +27,6 @@ final class JsonRpcExchange {
     /** The parameter of the address that names the method. */
     static final String METHOD = "method";
 
-    private static final int FAILURE = -32_901;
     private static final int ONGOING = -32_902;
 
     private JsonRpcExchange() {
@@ -67,7 +67,7 @@ final class JsonRpcExchange {
             if (error.path("code").asInt() == ONGOING || words.contains("ONGOING")) {
                 return new Result.Ongoing(detail);
             }
-            return error.path("code").asInt() == FAILURE || words.contains("FAILURE")
+            return error.path("code").asInt() == DtmErrors.JSON_RPC_FAILURE || words.contains("FAILURE")
                     ? new Result.Failure(detail)
                     : new Result.Unknown(Trouble.UNEXPECTED_ANSWER, detail);
         }

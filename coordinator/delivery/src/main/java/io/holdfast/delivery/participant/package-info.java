@@ -1,4 +1,4 @@
-/** Calls to participants over HTTP and gRPC, the check of their addresses, and the trace context that they receive. */
+/** Calls to URLs by this process, over HTTP, JSON-RPC and gRPC. A coordinator and a worker use the same code. */
 @NullMarked
 package io.holdfast.delivery.participant;
 

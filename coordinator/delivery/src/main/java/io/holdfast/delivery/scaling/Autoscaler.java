@@ -32,12 +32,12 @@ public final class Autoscaler implements AutoCloseable {
      * @param scheduled the minimum that the schedule currently requires
      * @param provider starts and stops the workers; closed with this object
      */
-    public Autoscaler(WorkerPool pool, Supplier<OptionalInt> waiting, IntSupplier scheduled, ScalingBounds bounds,
+    public Autoscaler(WorkerPool pool, Supplier<OptionalInt> waiting, IntSupplier scheduled, ScalingRule rule,
             WorkerProvider provider) {
         this.pool = pool;
         this.waiting = waiting;
         this.scheduled = scheduled;
-        this.rule = new ScalingRule(bounds);
+        this.rule = rule;
         this.provider = provider;
     }
 

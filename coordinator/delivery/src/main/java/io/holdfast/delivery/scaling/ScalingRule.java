@@ -1,6 +1,5 @@
 package io.holdfast.delivery.scaling;
 
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.function.DoublePredicate;
 
@@ -10,19 +9,32 @@ import java.util.function.DoublePredicate;
  */
 public final class ScalingRule {
 
+    /** More waiting calls than this, on average over {@link #BUSY_MILLIS}, require more workers. */
+    private static final int BUSY_CALLS = 50;
+    private static final long BUSY_MILLIS = 10_000;
+    /** Fewer waiting calls than this, on average over {@link #IDLE_MILLIS}, allow fewer workers if their processors are idle too. */
+    private static final int IDLE_CALLS = 10;
+    private static final long IDLE_MILLIS = 30_000;
+    /** The processor load counts as busy or idle only if it stays beyond its threshold for this long, which is the longest period. */
+    private static final long CPU_MILLIS = 60_000;
+    private static final double BUSY_CPU = 0.8;
+    private static final double IDLE_CPU = 0.3;
+    /** How long no worker is stopped after one was started. It doubles when one has to be started soon after one was stopped. */
+    private static final long FIRST_HOLD_MILLIS = 60_000;
+    private static final long MAX_HOLD_MILLIS = 16 * FIRST_HOLD_MILLIS;
     /** Longer than the interval between samples, so that the oldest kept sample is older than the longest relevant period. */
     private static final long MARGIN_MILLIS = 5_000;
     /** After so long without a sample the earlier ones are no longer used. */
     private static final long PAUSE_MILLIS = MARGIN_MILLIS;
 
-    private final ScalingBounds bounds;
+    private final int minWorkers;
+    private final int maxWorkers;
     /** The samples of the longest relevant period. */
     private final ArrayDeque<Sample> samples = new ArrayDeque<>();
-    private final long keptMillis;
     private long changedAtMillis = Long.MIN_VALUE;
     private long grewAtMillis = Long.MIN_VALUE;
     private long shrankAtMillis = Long.MIN_VALUE;
-    private long holdMillis;
+    private long holdMillis = FIRST_HOLD_MILLIS;
     private int wanted;
     private int minimum;
 
@@ -35,17 +47,14 @@ public final class ScalingRule {
      */
     public record Sample(long atMillis, int waiting, double cpuLoad) {}
 
-    public ScalingRule(ScalingBounds bounds) {
-        this.bounds = bounds;
-        this.wanted = bounds.least();
-        this.minimum = bounds.least();
-        this.holdMillis = bounds.firstHold().toMillis();
-        this.keptMillis = Math.max(Math.max(millis(bounds.busyFor()), millis(bounds.busyCpuFor())),
-                Math.max(millis(bounds.idleFor()), millis(bounds.idleCpuFor())));
-    }
-
-    private static long millis(Duration duration) {
-        return duration.toMillis();
+    public ScalingRule(int minWorkers, int maxWorkers) {
+        if (minWorkers < 0 || maxWorkers < minWorkers) {
+            throw new IllegalArgumentException("workers: at least " + minWorkers + ", at most " + maxWorkers);
+        }
+        this.minWorkers = minWorkers;
+        this.maxWorkers = maxWorkers;
+        this.wanted = minWorkers;
+        this.minimum = minWorkers;
     }
 
     /** The present target. */
@@ -55,7 +64,7 @@ public final class ScalingRule {
 
     /** Sets the scheduled minimum, within the bounds. A higher one applies immediately; after a lower one the number shrinks as usual. */
     public void schedule(long atMillis, int workers) {
-        minimum = Math.clamp(workers, bounds.least(), bounds.most());
+        minimum = Math.clamp(workers, minWorkers, maxWorkers);
         if (wanted < minimum) {
             change(atMillis, minimum);
         }
@@ -63,7 +72,7 @@ public final class ScalingRule {
 
     /** Continues from a number that another node has chosen. */
     public void adopt(long atMillis, int workers) {
-        change(atMillis, Math.clamp(workers, minimum, bounds.most()));
+        change(atMillis, Math.clamp(workers, minimum, maxWorkers));
     }
 
     /** Adds a sample. Samples come in order, at least one per second. */
@@ -72,11 +81,11 @@ public final class ScalingRule {
             samples.clear();
         }
         samples.add(sample);
-        while (sample.atMillis - samples.element().atMillis > keptMillis + MARGIN_MILLIS) {
+        while (sample.atMillis - samples.element().atMillis > CPU_MILLIS + MARGIN_MILLIS) {
             samples.remove();
         }
         long now = sample.atMillis;
-        if (wanted == 0 && bounds.most() > 0 && sample.waiting > 0) {
+        if (wanted == 0 && maxWorkers > 0 && sample.waiting > 0) {
             // Without any worker these calls would never be made.
             change(now, 1);
             grewAtMillis = now;
@@ -88,26 +97,26 @@ public final class ScalingRule {
     }
 
     private boolean isBusy(long now) {
-        return covers(now, bounds.busyFor()) && mean(now, bounds.busyFor()) > bounds.busyCalls()
-                || covers(now, bounds.busyCpuFor())
-                        && all(now, bounds.busyCpuFor(), load -> load > bounds.busyCpu());
+        return covers(now, BUSY_MILLIS) && mean(now, BUSY_MILLIS) > BUSY_CALLS
+                || covers(now, CPU_MILLIS)
+                        && all(now, CPU_MILLIS, load -> load > BUSY_CPU);
     }
 
     private boolean isIdle(long now) {
-        return covers(now, bounds.idleFor()) && mean(now, bounds.idleFor()) < bounds.idleCalls()
-                && covers(now, bounds.idleCpuFor())
-                && all(now, bounds.idleCpuFor(), load -> load < bounds.idleCpu());
+        return covers(now, IDLE_MILLIS) && mean(now, IDLE_MILLIS) < IDLE_CALLS
+                && covers(now, CPU_MILLIS)
+                && all(now, CPU_MILLIS, load -> load < IDLE_CPU);
     }
 
     private void grow(long now) {
-        if (wanted >= bounds.most()) {
+        if (wanted >= maxWorkers) {
             return;
         }
         if (shrankAtMillis != Long.MIN_VALUE && now - shrankAtMillis <= 2 * holdMillis) {
             // Stopping a worker was a mistake.
-            holdMillis = Math.min(millis(bounds.longestHold()), 2 * holdMillis);
+            holdMillis = Math.min(MAX_HOLD_MILLIS, 2 * holdMillis);
         }
-        change(now, Math.min(bounds.most(), wanted + Math.max(1, (wanted + 1) / 2)));
+        change(now, Math.min(maxWorkers, wanted + Math.max(1, (wanted + 1) / 2)));
         grewAtMillis = now;
     }
 
@@ -125,16 +134,16 @@ public final class ScalingRule {
     }
 
     /** Whether there are samples for the whole period, and the number has not changed in it. */
-    private boolean covers(long now, Duration time) {
-        return !samples.isEmpty() && now - samples.element().atMillis >= millis(time)
-                && (changedAtMillis == Long.MIN_VALUE || now - changedAtMillis >= millis(time));
+    private boolean covers(long now, long periodMillis) {
+        return !samples.isEmpty() && now - samples.element().atMillis >= periodMillis
+                && (changedAtMillis == Long.MIN_VALUE || now - changedAtMillis >= periodMillis);
     }
 
-    private double mean(long now, Duration time) {
+    private double mean(long now, long periodMillis) {
         double sum = 0;
         int count = 0;
         for (Sample sample : samples) {
-            if (now - sample.atMillis < millis(time)) {
+            if (now - sample.atMillis < periodMillis) {
                 sum += sample.waiting;
                 count++;
             }
@@ -143,9 +152,9 @@ public final class ScalingRule {
     }
 
     /** Whether all loads of the period satisfy the condition. An unknown load is negative, so it never prevents a reduction. */
-    private boolean all(long now, Duration time, DoublePredicate isSuch) {
+    private boolean all(long now, long periodMillis, DoublePredicate condition) {
         for (Sample sample : samples) {
-            if (now - sample.atMillis <= millis(time) && !isSuch.test(sample.cpuLoad)) {
+            if (now - sample.atMillis <= periodMillis && !condition.test(sample.cpuLoad)) {
                 return false;
             }
         }

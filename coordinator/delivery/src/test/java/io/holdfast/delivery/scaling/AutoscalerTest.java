@@ -21,7 +21,7 @@ class AutoscalerTest {
     private final AtomicReference<OptionalInt> waiting = new AtomicReference<>(OptionalInt.of(0));
 
     private Autoscaler between(int least, int most) {
-        return new Autoscaler(pool, () -> waiting.get(), () -> 0, ScalingBounds.between(least, most),
+        return new Autoscaler(pool, () -> waiting.get(), () -> 0, new ScalingRule(least, most),
                 new WorkerProvider() {
                     @Override
                     public void provide(int workers) {

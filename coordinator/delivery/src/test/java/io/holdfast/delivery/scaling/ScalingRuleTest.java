@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 class ScalingRuleTest {
 
     private static final double UNKNOWN = -1;
-    private final ScalingRule rule = new ScalingRule(ScalingBounds.between(2, 8));
+    private final ScalingRule rule = new ScalingRule(2, 8);
     private int second;
 
     /** Each number of workers that the rule wanted, in order, when it changed. */
@@ -37,7 +37,7 @@ class ScalingRuleTest {
 
     @Test
     void oneIsNeededForTheFirstCall() {
-        ScalingRule none = new ScalingRule(ScalingBounds.between(0, 2));
+        ScalingRule none = new ScalingRule(0, 2);
         none.see(new Sample(0, 0, UNKNOWN));
         assertThat(none.wanted()).isZero();
         none.see(new Sample(1_000, 1, UNKNOWN));
@@ -65,7 +65,7 @@ class ScalingRuleTest {
     @Test
     void aSawToothDoesNotMakeThemComeAndGo() {
         for (int period : new int[]{10, 20, 45, 60, 90, 120, 180}) {
-            ScalingRule fresh = new ScalingRule(ScalingBounds.between(2, 8));
+            ScalingRule fresh = new ScalingRule(2, 8);
             int turns = 0;
             boolean grew = true;
             int last = fresh.wanted();

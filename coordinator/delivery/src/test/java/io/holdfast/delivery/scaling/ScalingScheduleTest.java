@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class ScalingScheduleTest {
 
-    private final ScalingRule rule = new ScalingRule(ScalingBounds.between(86, 324));
+    private final ScalingRule rule = new ScalingRule(86, 324);
     private final SimpleMeterRegistry registry = new SimpleMeterRegistry();
     private final LiveSettings settings = new LiveSettings(Settings.EMPTY);
     private Instant now = Instant.EPOCH;
@@ -50,7 +50,7 @@ class ScalingScheduleTest {
     }
 
     private static int changesUnderSawTooth(int periodSeconds, int scheduled) {
-        ScalingRule scaling = new ScalingRule(ScalingBounds.between(2, 8));
+        ScalingRule scaling = new ScalingRule(2, 8);
         int changes = 0;
         for (int second = 0; second < 600; second++) {
             int before = scaling.wanted();

@@ -23,12 +23,12 @@ public final class GroupNaming {
 
     private final CurrentMembers members;
     private final Leadership leadership;
-    private final Admission.Asker asker;
+    private final ClusterJoin.Peers peers;
 
-    public GroupNaming(CurrentMembers members, Leadership leadership, Admission.Asker asker) {
+    public GroupNaming(CurrentMembers members, Leadership leadership, ClusterJoin.Peers peers) {
         this.members = members;
         this.leadership = leadership;
-        this.asker = asker;
+        this.peers = peers;
     }
 
     /** Returns when the group of this log has an id, or the log is no longer needed. */
@@ -55,7 +55,7 @@ public final class GroupNaming {
     private boolean allRespond() throws InterruptedException {
         for (ClusterConfig.Member member : members.others()) {
             try {
-                if (!isOwn(asker.ask(member.api()), member.id())) {
+                if (!isOwn(peers.ask(member.api()), member.id())) {
                     return false;
                 }
             } catch (IOException e) {
@@ -68,7 +68,7 @@ public final class GroupNaming {
     /** A node that received a snapshot of the leader may have missed the entry. */
     private void learn(RaftLog log, Leadership.Place.There leader) throws InterruptedException {
         try {
-            MemberClient.Member answer = asker.ask(leader.api());
+            MemberClient.Member answer = peers.ask(leader.api());
             GroupId group = answer.group();
             if (group.isKnown() && isOwn(answer, leader.node())) {
                 log.groupGiven(group);

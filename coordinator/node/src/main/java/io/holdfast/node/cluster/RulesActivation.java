@@ -18,12 +18,12 @@ public final class RulesActivation {
 
     private final CurrentMembers members;
     private final Leadership leadership;
-    private final Admission.Asker asker;
+    private final ClusterJoin.Peers peers;
 
-    public RulesActivation(CurrentMembers members, Leadership leadership, Admission.Asker asker) {
+    public RulesActivation(CurrentMembers members, Leadership leadership, ClusterJoin.Peers peers) {
         this.members = members;
         this.leadership = leadership;
-        this.asker = asker;
+        this.peers = peers;
     }
 
     /** Returns when the newest rules are active, or the engine is no longer needed. */
@@ -40,7 +40,7 @@ public final class RulesActivation {
     private boolean allKnowThem() throws InterruptedException {
         for (ClusterConfig.Member member : members.others()) {
             try {
-                if (asker.ask(member.api()).coreVersion() < Core.VERSION) {
+                if (peers.ask(member.api()).coreVersion() < Core.VERSION) {
                     return false;
                 }
             } catch (IOException e) {

@@ -1,4 +1,4 @@
-/** What the nodes of a group do for each other over their request ports: forward requests to the leader, transfer snapshots. */
+/** What the nodes of a cluster do for each other over their API ports: bootstrap, membership, status, forwarding to the leader, and snapshots. */
 @NullMarked
 package io.holdfast.node.cluster;
 

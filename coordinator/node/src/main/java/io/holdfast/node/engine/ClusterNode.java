@@ -13,7 +13,7 @@ import io.holdfast.engine.StorageException.Kind;
 import io.holdfast.engine.group.GroupId;
 import io.holdfast.engine.runner.EngineThreads;
 import io.holdfast.node.backup.BackupSource;
-import io.holdfast.node.cluster.Admission;
+import io.holdfast.node.cluster.ClusterJoin;
 import io.holdfast.node.cluster.ClusterPart;
 import io.holdfast.node.cluster.CurrentMembers;
 import io.holdfast.node.cluster.Foundation;
@@ -225,7 +225,7 @@ public final class ClusterNode implements RunningEngine {
     /** Finds out whether this node begins a new group together with the others, or has lost its log and begins with a snapshot. */
     private void join() {
         try (MemberClient client = newClient()) {
-            GroupId founded = new Admission(cluster, foundation, new FirstStart(config.data())::lostStore, client::ask,
+            GroupId founded = new ClusterJoin(cluster, foundation, new FirstStart(config.data())::lostStore, client::ask,
                     (now, group) -> {
                         proposed = group;
                         standing = now;

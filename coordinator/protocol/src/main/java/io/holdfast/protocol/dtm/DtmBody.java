@@ -12,7 +12,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -144,7 +143,7 @@ public final class DtmBody {
             throw new DtmProblem(ErrorCode.TOO_LARGE, "field " + where + name + " has " + node.size()
                     + " elements; allowed: at most " + mostElements, "at most " + mostElements + " elements");
         }
-        return StreamSupport.stream(node.spliterator(), false).toList();
+        return node.valueStream().toList();
     }
 
     /** An object whose fields are read like those of the body; empty if absent. */

@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Node n1 without a log, and two others that are what the test says. */
 @Tag("slow")
-class AdmissionTest {
+class ClusterJoinTest {
 
     private static final int PATIENCE_SECONDS = 20;
     /** Asked so often it has seen each of the others as it is now, and has acted on it. */
@@ -90,7 +90,7 @@ class AdmissionTest {
 
     /** @param own with what n1 can found a group */
     private Future<Boolean> admit(@Nullable Foundation own) {
-        Admission admission = new Admission(config, own, () -> lostStore, this::ask, (standing, group) -> {
+        ClusterJoin admission = new ClusterJoin(config, own, () -> lostStore, this::ask, (standing, group) -> {
             proposed = group;
             if (standing != Standing.NEW) {
                 told.add(standing);

@@ -20,70 +20,70 @@ import org.slf4j.event.Level;
  * <p>
  * Nodes that begin a group begin it with the same data: all with nothing, or all with the same backup (ADR 0015).
  */
-public final class Admission {
+public final class ClusterJoin {
 
-    private static final Logger LOG = LoggerFactory.getLogger(Admission.class);
+    private static final Logger LOG = LoggerFactory.getLogger(ClusterJoin.class);
     private static final long ASK_AGAIN_MILLIS = 300;
-    private static final long SAY_AGAIN_NANOS = 30_000_000_000L;
+    private static final long LOG_AGAIN_NANOS = 30_000_000_000L;
 
     /** Asks another node for its state. */
-    public interface Asker {
+    public interface Peers {
 
         /** @throws IOException if it does not answer */
         MemberClient.Member ask(URI api) throws IOException, InterruptedException;
     }
 
     /** Receives a snapshot of the leader. */
-    public interface Taker {
+    public interface SnapshotFetcher {
 
         /**
          * @param group of the leader
          * @throws IOException if there was none; the caller tries again
          */
-        void take(URI leader, GroupId group) throws IOException, InterruptedException;
+        void fetch(URI leader, GroupId group) throws IOException, InterruptedException;
     }
 
     /** Publishes the state of this node before the node acts on it. */
-    public interface Teller {
+    public interface StandingListener {
 
-        /** @param group group the id with which this node would begin a group */
-        void tell(Standing standing, GroupId group);
+        /** @param group the id with which this node would begin a group */
+        void changed(Standing standing, GroupId group);
     }
 
     private final ClusterConfig cluster;
     private final @Nullable Foundation foundation;
     private final Supplier<Optional<String>> lostStore;
-    private final Asker asker;
-    private final Teller teller;
+    private final Peers peers;
+    private final StandingListener listener;
     private final GroupId drawn = GroupId.random();
     private Standing standing = Standing.NEW;
     private GroupId group = GroupId.NONE;
     /** The error in an address of the configuration; empty if there is none. */
-    private String mistaken = "";
-    private String said = "";
-    private long saidAtNanos;
+    private String addressProblem = "";
+    private String logged = "";
+    private long loggedAtNanos;
 
     /**
      * @param foundation the backup with which this node can found a group; null for none
      * @param lostStore  describes the loss of an earlier store, until an operator accepts it
      */
-    public Admission(ClusterConfig cluster, @Nullable Foundation foundation, Supplier<Optional<String>> lostStore,
-            Asker asker,
-            Teller teller) {
+    public ClusterJoin(ClusterConfig cluster, @Nullable Foundation foundation, Supplier<Optional<String>> lostStore,
+            Peers peers,
+            StandingListener listener) {
         this.lostStore = lostStore;
         this.cluster = cluster;
         this.foundation = foundation;
-        this.asker = asker;
-        this.teller = teller;
+        this.peers = peers;
+        this.listener = listener;
     }
 
     /**
      * Blocks until this node is admitted.
      *
-     * @param taker receives the snapshot, if one is needed; on return the node has the log of a member
+     * @param fetcher receives the snapshot, if one is needed; on return the node has the log of a member
      * @return the id of the new group that the node is to begin; null if it has taken a snapshot
      */
-    public @Nullable GroupId await(Taker taker) throws InterruptedException {
+    public @Nullable GroupId await(SnapshotFetcher fetcher) throws InterruptedException {
         while (true) {
             OtherNodes others = new OtherNodes(cluster, foundation, askOthers());
             GroupId founded = others.foundedAs(drawn);
@@ -94,15 +94,15 @@ public final class Admission {
             if (now != standing || !founded.equals(group)) {
                 standing = now;
                 group = founded;
-                teller.tell(standing, group);
+                listener.changed(standing, group);
             }
             if (standing == Standing.FOUNDER && others.allowToBegin() && others.agreeOn(group)) {
                 return group;
             }
-            if (!others.noneHasLog() && others.allowToTakeSnapshot() && hasTaken(others, taker)) {
+            if (!others.noneHasLog() && others.allowToTakeSnapshot() && hasFetched(others, fetcher)) {
                 return null;
             }
-            sayWhy(others);
+            logWhyWaiting(others);
             Thread.sleep(ASK_AGAIN_MILLIS);
         }
     }
@@ -114,19 +114,19 @@ public final class Admission {
 
     private Map<String, MemberClient.Member> askOthers() throws InterruptedException {
         Map<String, MemberClient.Member> answers = new HashMap<>();
-        mistaken = "";
+        addressProblem = "";
         for (ClusterConfig.Member other : cluster.members()) {
             if (other.id().equals(cluster.node())) {
                 continue;
             }
             try {
-                MemberClient.Member answer = asker.ask(other.api());
+                MemberClient.Member answer = peers.ask(other.api());
                 String foreign = answer.standing().hasLog() ? ForeignGroup.reason(cluster, answer) : null;
                 if (!answer.node().equals(other.id())) {
-                    mistaken = "the node at " + other.api() + " is " + answer.node() + ", not " + other.id()
+                    addressProblem = "the node at " + other.api() + " is " + answer.node() + ", not " + other.id()
                             + ": correct cluster.members";
                 } else if (foreign != null) {
-                    mistaken = "the node at " + other.api() + " is " + answer.node() + " of another cluster, "
+                    addressProblem = "the node at " + other.api() + " is " + answer.node() + " of another cluster, "
                             + answer.group() + ": " + foreign + ". Correct cluster.members";
                 } else {
                     answers.put(other.id(), answer);
@@ -138,13 +138,13 @@ public final class Admission {
         return answers;
     }
 
-    private boolean hasTaken(OtherNodes others, Taker taker) throws InterruptedException {
+    private boolean hasFetched(OtherNodes others, SnapshotFetcher fetcher) throws InterruptedException {
         for (MemberClient.Member answer : others.answers().values()) {
             ClusterConfig.Member leader = answer.findLeader();
             if (leader != null && !leader.id().equals(cluster.node())) {
                 try {
                     LOG.atInfo().addKeyValue("leader", leader.id()).log("this node has no log: fetching a snapshot");
-                    taker.take(leader.api(), answer.group());
+                    fetcher.fetch(leader.api(), answer.group());
                     return true;
                 } catch (IOException e) {
                     LOG.atWarn().addKeyValue("leader", leader.id()).addKeyValue("cause", e.toString())
@@ -156,40 +156,40 @@ public final class Admission {
         return false;
     }
 
-    private void sayWhy(OtherNodes others) {
-        if (!mistaken.isEmpty()) {
-            say(Level.WARN, mistaken);
+    private void logWhyWaiting(OtherNodes others) {
+        if (!addressProblem.isEmpty()) {
+            log(Level.WARN, addressProblem);
         } else if (!others.noneHasLog()) {
             if (others.allowToTakeSnapshot()) {
-                say(Level.INFO,
+                log(Level.INFO,
                         "this node has no log and its cluster already exists: waiting for a snapshot from the leader");
             } else {
-                say(Level.WARN, "the cluster was bootstrapped from different data than this node has: "
+                log(Level.WARN, "the cluster was bootstrapped from different data than this node has: "
                         + others.foundations()
                         + ". To join the existing cluster, stop this node, empty its data directory and restart it");
             }
         } else if (!others.haveSameMembers()) {
-            say(Level.WARN, "cannot bootstrap the cluster, because cluster.members differs between the nodes: "
+            log(Level.WARN, "cannot bootstrap the cluster, because cluster.members differs between the nodes: "
                     + others.memberships());
         } else if (!others.haveSameFoundation()) {
-            say(Level.WARN,
+            log(Level.WARN,
                     "cannot bootstrap the cluster, because the nodes have different initial data: "
                             + others.foundations()
                             + ". Restore the same backup with the same release on every node, or empty all data directories");
         } else if (standing == Standing.NEW && hasLostItsStore()) {
-            say(Level.WARN,
+            log(Level.WARN,
                     "waiting for a node that has the log, because " + lostStore.get().orElse("its store is missing"));
         } else {
-            say(Level.INFO, others.silent().isEmpty()
+            log(Level.INFO, others.silent().isEmpty()
                     ? "waiting until every node is ready to bootstrap the cluster"
                     : "no response from " + others.silent() + ": all nodes must be running to bootstrap a new cluster");
         }
     }
 
-    private void say(Level level, String what) {
-        if (!what.equals(said) || System.nanoTime() - saidAtNanos > SAY_AGAIN_NANOS) {
-            said = what;
-            saidAtNanos = System.nanoTime();
+    private void log(Level level, String what) {
+        if (!what.equals(logged) || System.nanoTime() - loggedAtNanos > LOG_AGAIN_NANOS) {
+            logged = what;
+            loggedAtNanos = System.nanoTime();
             LOG.atLevel(level).log(what);
         }
     }
