@@ -27,7 +27,6 @@ import io.holdfast.core.KindTerms;
 import io.holdfast.core.Payload;
 import io.holdfast.core.Reply;
 import io.holdfast.core.StoredValue;
-import io.holdfast.dtm.format.DtmRequest;
 import io.holdfast.node.testing.TestServer;
 import io.holdfast.rpc.dtm.DtmGrpc;
 import io.holdfast.rpc.dtm.DtmGrpc.DtmBlockingStub;

@@ -300,7 +300,7 @@ public final class WorkerSession implements StreamObserver<WorkerFrame> {
             stopSweepingIfDone();
             return;
         }
-        if (checkedPolicy != null && checkedPolicy != host.policy() && !authorize()) {
+        if (checkedPolicy != null && !checkedPolicy.equals(host.policy()) && !authorize()) {
             return;
         }
         long silent = now - heardNanos;

@@ -3,7 +3,6 @@ package io.holdfast.dtm.format;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.linecorp.armeria.common.AggregatedHttpResponse;
 import com.linecorp.armeria.common.HttpStatus;
-import io.holdfast.core.Branch.Progress;
 import io.holdfast.engine.Coordinator.TransactionView;
 import io.holdfast.ingress.http.FlowRefusals;
 import io.holdfast.protocol.Answers;

@@ -1,6 +1,5 @@
 package io.holdfast.dtm.query;
 
-import com.google.protobuf.Empty;
 import com.linecorp.armeria.common.QueryParams;
 import io.holdfast.engine.Coordinator;
 import io.holdfast.protocol.dtm.DtmProblem;
