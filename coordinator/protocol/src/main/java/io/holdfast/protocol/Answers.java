@@ -63,6 +63,11 @@ public final class Answers {
         return AggregatedHttpResponse.of(headers(status).build(), bytes(body));
     }
 
+    /** An answer with a body that is already JSON. */
+    public static AggregatedHttpResponse json(HttpStatus status, byte[] body) {
+        return AggregatedHttpResponse.of(headers(status).build(), HttpData.wrap(body));
+    }
+
     /** The body of an answer that this class has made. */
     public static JsonNode body(AggregatedHttpResponse answer) {
         try {

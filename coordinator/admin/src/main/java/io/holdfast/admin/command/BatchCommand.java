@@ -48,6 +48,12 @@ public record BatchCommand(OperatorCommand command, Selection selection, boolean
         }
     }
 
+    /** The command of a batch. A dry run needs no reason. */
+    public static OperatorCommand commandOf(OperatorAction action, String actor, String reason, boolean dryRun) {
+        boolean lacksReason = dryRun && OperatorCommand.isIrreversible(action) && reason.isBlank();
+        return new OperatorCommand(action, actor, lacksReason ? "dry run" : reason);
+    }
+
     /** The transactions to which a command applies. */
     public sealed interface Selection permits Gids, Filter {}
 

@@ -1,7 +1,6 @@
 package io.holdfast.admin.diagnosis;
 
 import io.holdfast.engine.Coordinator.PendingCall;
-import java.util.Locale;
 
 /** Why a call is still pending. Clients use it to explain a {@link Diagnosis} in another language. */
 public enum CallStatus {
@@ -19,9 +18,5 @@ public enum CallStatus {
             return RESPONSE;
         }
         return call.lastError().equals(PendingCall.ONGOING) ? ONGOING : FAILING;
-    }
-
-    public String wireName() {
-        return name().toLowerCase(Locale.ROOT);
     }
 }

@@ -1,7 +1,5 @@
 package io.holdfast.admin.diagnosis;
 
-import java.util.Locale;
-
 /** Why a transaction is waiting. Clients use it to explain a {@link Diagnosis} in another language. */
 public enum WaitReason {
     HELD,
@@ -16,8 +14,4 @@ public enum WaitReason {
     BLOCKED,
     REJECTED_MESSAGE,
     FINISHED;
-
-    public String wireName() {
-        return name().toLowerCase(Locale.ROOT);
-    }
 }

@@ -1,5 +1,6 @@
 package io.holdfast.admin.health;
 
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -9,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * @param advice  how to fix it
  * @param command carries out the advice; null if no command can, as for a change of the user's code
  */
-public record Finding(String subject, String message, String advice, @Nullable ShellCommand command) {
+public record Finding(String subject, String message, String advice, @JsonUnwrapped @Nullable ShellCommand command) {
 
     Finding withServerOptions(String options) {
         return command == null ? this : new Finding(subject, message, advice, command.withServerOptions(options));

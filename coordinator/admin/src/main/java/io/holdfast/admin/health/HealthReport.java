@@ -1,9 +1,8 @@
 package io.holdfast.admin.health;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.holdfast.admin.json.ApiJson;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -50,27 +49,7 @@ public record HealthReport(Instant checkedAt, List<CheckResult> checks, List<Fin
     }
 
     public ObjectNode toJson() {
-        ObjectNode json = JsonNodeFactory.instance.objectNode().put("checkedAt", checkedAt.toString());
-        ArrayNode all = json.putArray("checks");
-        for (CheckResult check : checks) {
-            ObjectNode one = all.addObject().put("id", check.id()).put("name", check.name())
-                    .put("title", check.title()).put("status", check.status().wireName());
-            ArrayNode findings = one.putArray("findings");
-            check.findings().forEach(finding -> write(finding, findings.addObject()));
-            one.put("omittedFindings", check.omittedFindings());
-            check.notes().forEach(one.putArray("notes")::add);
-        }
-        ArrayNode advice = json.putArray("recommendations");
-        recommendations.forEach(finding -> write(finding, advice.addObject()));
-        return json;
-    }
-
-    private static void write(Finding finding, ObjectNode json) {
-        json.put("subject", finding.subject()).put("message", finding.message()).put("advice", finding.advice());
-        ShellCommand command = finding.command();
-        if (command != null) {
-            json.put("command", command.text()).put("usesServer", command.usesServer());
-        }
+        return ApiJson.tree(this);
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.holdfast.admin.health;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.holdfast.runtime.process.ShellText;
 import java.util.Arrays;
 import java.util.stream.Collectors;
@@ -10,7 +11,7 @@ import java.util.stream.Collectors;
  * @param text       with every word quoted
  * @param usesServer whether options such as {@code --server} can be appended
  */
-public record ShellCommand(String text, boolean usesServer) {
+public record ShellCommand(@JsonProperty("command") String text, boolean usesServer) {
 
     public static ShellCommand of(String... words) {
         return new ShellCommand(Arrays.stream(words).map(ShellText::argument).collect(Collectors.joining(" ")), false);

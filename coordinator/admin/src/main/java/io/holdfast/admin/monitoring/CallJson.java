@@ -2,6 +2,7 @@ package io.holdfast.admin.monitoring;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.holdfast.admin.json.ApiJson;
 import io.holdfast.api.Operation;
 import io.holdfast.core.Branch;
 import io.holdfast.core.CallSummary;
@@ -10,7 +11,6 @@ import io.holdfast.engine.CallHistory;
 import io.holdfast.protocol.Answers;
 import java.time.Instant;
 import java.util.List;
-import java.util.Locale;
 
 /** Writes attempts and participants as the OpenAPI document describes them. */
 final class CallJson {
@@ -26,7 +26,7 @@ final class CallJson {
             ObjectNode json = attempts.addObject().put("branchId", attempt.branchId())
                     .put("operation", attempt.operation().wireName())
                     .put("number", attempt.number()).put("tookMillis", attempt.tookMillis())
-                    .put("result", name(attempt.result()));
+                    .put("result", ApiJson.name(attempt.result()));
             putTime(json, "at", attempt.startWallMillis());
             putText(json, "error", attempt.error());
         }
@@ -72,13 +72,13 @@ final class CallJson {
     private static void putTraffic(ObjectNode json, CallHistory.Traffic traffic) {
         CallHistory.Attempt last = traffic.last();
         if (last != null) {
-            json.put("lastResult", name(last.result()));
+            json.put("lastResult", ApiJson.name(last.result()));
             putText(json, "lastError", last.error());
         }
         putTime(json, "failingSince", traffic.failingSinceWallMillis());
         CallHistory.Minute minute = traffic.minutes().getLast();
         json.put("callsLastMinute", minute.calls()).put("failedLastMinute", minute.failed()).put("latency",
-                name(traffic.trend()));
+                ApiJson.name(traffic.trend()));
         CallHistory.Latency recent = minute.latency();
         if (recent != null) {
             json.put("p50Millis", recent.p50Millis()).put("p95Millis", recent.p95Millis());
@@ -100,10 +100,6 @@ final class CallJson {
             failed.add(minute.failed());
             p95.add(latency == null ? -1 : latency.p95Millis());
         }
-    }
-
-    private static String name(Enum<?> constant) {
-        return constant.name().toLowerCase(Locale.ROOT);
     }
 
     private static void putTime(ObjectNode json, String field, long wallMillis) {

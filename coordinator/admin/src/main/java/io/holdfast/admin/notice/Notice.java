@@ -1,5 +1,7 @@
 package io.holdfast.admin.notice;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonPropertyOrder;
 import java.util.List;
 
 /**
@@ -7,6 +9,7 @@ import java.util.List;
  *
  * @param subjects the branch ids, gids or other values to which it refers
  */
+@JsonPropertyOrder({"type", "severity", "text", "subjects"})
 public record Notice(Type type, List<String> subjects) {
 
     /** How much attention a notice needs. */
@@ -254,10 +257,12 @@ public record Notice(Type type, List<String> subjects) {
         }
     }
 
+    @JsonProperty
     public Severity severity() {
         return type.severity;
     }
 
+    @JsonProperty
     public String text() {
         return type.text + (subjects.isEmpty() ? "" : ": " + String.join(", ", subjects)) + ".";
     }

@@ -1,5 +1,7 @@
 package io.holdfast.admin.overview;
 
+import io.holdfast.admin.json.OmitEmpty;
+import java.time.Instant;
 import java.util.List;
 
 /**
@@ -9,8 +11,8 @@ import java.util.List;
  * @param causes        those with the most transactions that need attention first
  * @param omittedCauses the number of further causes
  */
-public record Overview(long asOfWallMillis, boolean complete, int unfinished, int needAttention, int paused,
-        List<Cause> causes, int omittedCauses) {
+public record Overview(Instant asOf, boolean complete, int unfinished, int needAttention, int paused,
+        int omittedCauses, List<Cause> causes) {
 
     /** Who has to act next. */
     public enum Party {
@@ -29,10 +31,9 @@ public record Overview(long asOfWallMillis, boolean complete, int unfinished, in
      * @param target empty if no call is pending
      * @param error  the text with which all their last errors start; empty if no call has failed
      */
-    public record Cause(String id, Party waitsFor, String target, String error, int count, int needAttention,
-            Oldest oldest,
-            long newestWallMillis) {}
+    public record Cause(String id, Party waitsFor, @OmitEmpty String target, @OmitEmpty String error, int count,
+            int needAttention, Oldest oldest, Instant newestAt) {}
 
     /** The first transaction of a cause. */
-    public record Oldest(String gid, String businessKey, long createdWallMillis) {}
+    public record Oldest(String gid, @OmitEmpty String businessKey, Instant createdAt) {}
 }

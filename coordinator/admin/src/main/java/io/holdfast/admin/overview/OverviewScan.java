@@ -6,6 +6,8 @@ import io.holdfast.core.Transaction;
 import io.holdfast.engine.Coordinator;
 import io.holdfast.engine.Coordinator.ListQuery;
 import io.holdfast.engine.Coordinator.PendingCall;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -25,7 +27,7 @@ final class OverviewScan {
     private final ListQuery query;
     private final Executor executor;
     private final TimeBudget budget;
-    private final long startedWallMillis = System.currentTimeMillis();
+    private final Instant startedAt = Instant.now().truncatedTo(ChronoUnit.MILLIS);
     private final Map<CauseKey, Overview.Cause> causes = new LinkedHashMap<>();
     private final Map<String, String> patterns = new HashMap<>();
 
@@ -55,7 +57,7 @@ final class OverviewScan {
         Diagnosis diagnosis = Diagnosis.ofListed(transaction, calls);
         CauseKey key = CauseKey.of(transaction, diagnosis, error -> patterns.computeIfAbsent(error, CauseKey::pattern));
         Overview.Cause known = causes.get(key);
-        long created = transaction.terms().createdWallMillis();
+        Instant created = Instant.ofEpochMilli(transaction.terms().createdWallMillis());
         causes.merge(key,
                 new Overview.Cause(known == null ? key.id() : known.id(), key.waitsFor(), key.target(),
                         CauseKey.error(transaction, diagnosis), 1, transaction.needsAttention() ? 1 : 0,
@@ -67,8 +69,8 @@ final class OverviewScan {
     private static Overview.Cause merge(Overview.Cause one, Overview.Cause other) {
         return new Overview.Cause(one.id(), one.waitsFor(), one.target(), commonStart(one.error(), other.error()),
                 one.count() + other.count(), one.needAttention() + other.needAttention(),
-                other.oldest().createdWallMillis() < one.oldest().createdWallMillis() ? other.oldest() : one.oldest(),
-                Math.max(one.newestWallMillis(), other.newestWallMillis()));
+                other.oldest().createdAt().isBefore(one.oldest().createdAt()) ? other.oldest() : one.oldest(),
+                other.newestAt().isAfter(one.newestAt()) ? other.newestAt() : one.newestAt());
     }
 
     private static String commonStart(String one, String other) {
@@ -80,10 +82,10 @@ final class OverviewScan {
                 .sorted(Comparator.comparingInt(Overview.Cause::needAttention).thenComparingInt(Overview.Cause::count)
                         .reversed())
                 .toList();
-        return new Overview(startedWallMillis, complete, all.stream().mapToInt(Overview.Cause::count).sum(),
+        return new Overview(startedAt, complete, all.stream().mapToInt(Overview.Cause::count).sum(),
                 all.stream().mapToInt(Overview.Cause::needAttention).sum(),
                 all.stream().filter(cause -> cause.waitsFor() == Overview.Party.OPERATOR)
                         .mapToInt(Overview.Cause::count).sum(),
-                all.stream().limit(MAX_CAUSES).toList(), Math.max(0, all.size() - MAX_CAUSES));
+                Math.max(0, all.size() - MAX_CAUSES), all.stream().limit(MAX_CAUSES).toList());
     }
 }

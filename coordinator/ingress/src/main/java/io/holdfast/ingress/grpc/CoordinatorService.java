@@ -179,7 +179,7 @@ final class CoordinatorService extends CoordinatorImplBase {
     public void operate(OperateRequest request, StreamObserver<TransactionStatus> observer) {
         answer(observer, coordinator -> {
             OperatorCommand order = new OperatorCommand(
-                    ProtoNames.action(ProtoRequests.known(request).getAction()), request.getActor(),
+                    ProtoEnum.ACTION.required(ProtoRequests.known(request).getActionValue()), request.getActor(),
                     request.getReason());
             return api.operate(coordinator, request.getGid(), order, request.getConfirmGid(), false)
                     .thenApply(ProtoOperations::status);

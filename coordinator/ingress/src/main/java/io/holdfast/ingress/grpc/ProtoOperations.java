@@ -90,7 +90,7 @@ final class ProtoOperations {
         Coordinator traced = tracing.forRequest(coordinator,
                 GrpcTrace.ofDecision(request.getTraceparent(), request.getTracestate(), metadata));
         return api.operations()
-                .resolve(traced, request.getGid(), ProtoNames.decision(request.getDecision()), request.getReason())
+                .resolve(traced, request.getGid(), ProtoEnum.DECISION.required(request.getDecisionValue()), request.getReason())
                 .thenCompose(done -> afterWait(coordinator, done, request.getWaitMillis()));
     }
 
@@ -112,7 +112,7 @@ final class ProtoOperations {
 
     CompletableFuture<Transaction> get(Coordinator coordinator, GetRequest request, Executor executor) {
         return api.operations().find(coordinator, ProtoRequests.known(request).getGid())
-                .thenApplyAsync(ProtoViews::view, executor);
+                .thenApplyAsync(ProtoViews::details, executor);
     }
 
     CompletableFuture<TransactionStatus> waitForEnd(Coordinator coordinator, WaitRequest request,

@@ -3,19 +3,21 @@ package io.holdfast.ingress.grpc;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.holdfast.admin.command.BatchCommand;
+import io.holdfast.admin.json.ApiJson;
 import io.holdfast.api.ErrorCode;
+import io.holdfast.api.Mode;
 import io.holdfast.core.Attributes.Header;
 import io.holdfast.core.Attributes.Label;
 import io.holdfast.core.Callback;
 import io.holdfast.core.Command;
 import io.holdfast.core.Payload;
 import io.holdfast.engine.Coordinator.ListQuery;
+import io.holdfast.engine.TransactionType;
 import io.holdfast.engine.operations.ApiProblem;
 import io.holdfast.engine.operations.Beginning;
 import io.holdfast.engine.operations.Beginning.PolicyRequest;
 import io.holdfast.engine.operations.Bounds;
 import io.holdfast.engine.operations.NewBranch;
-import io.holdfast.engine.operations.OperatorCommand;
 import io.holdfast.rpc.v1.BeginRequest;
 import io.holdfast.rpc.v1.Branch;
 import io.holdfast.rpc.v1.CallPolicy;
@@ -25,11 +27,13 @@ import io.holdfast.rpc.v1.OperateAllRequest;
 import io.holdfast.rpc.v1.OperatorFilter;
 import io.holdfast.rpc.v1.PrepareRequest;
 import io.holdfast.rpc.v1.RegisterRequest;
-import io.holdfast.rpc.v1.TriedBranch;
 import io.holdfast.rpc.v1.TryResult;
 import io.holdfast.runtime.call.TraceContext;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Converts messages to requests. A field that this build does not know is refused: ignoring it could ignore a limit or a change that the
@@ -62,7 +66,7 @@ final class ProtoRequests {
         from.getLabelsMap().forEach((name, value) -> labels.add(new Label(name, value)));
         List<Header> headers = new ArrayList<>();
         from.getHeadersMap().forEach((name, value) -> headers.add(new Header(name, value)));
-        return new Beginning(WIRE, from.getGid(), from.getBusinessKey(), ProtoNames.mode(from.getMode()),
+        return new Beginning(WIRE, from.getGid(), from.getBusinessKey(), Objects.requireNonNullElse(ProtoEnum.MODE.optional(from.getModeValue()), Mode.TCC),
                 from.hasDeadlineMillis() ? from.getDeadlineMillis() : null, labels, trace.addedTo(headers),
                 from.hasPolicy() ? policy(from.getPolicy()) : PolicyRequest.DEFAULT, from.getGraph(),
                 branches(from.getBranchesList()), trace.traceparentOrNew(), from.getParentGid());
@@ -78,13 +82,9 @@ final class ProtoRequests {
     }
 
     static List<NewBranch> branches(List<Branch> from) {
-        List<NewBranch> branches = new ArrayList<>(from.size());
-        for (Branch branch : from) {
-            known(branch);
-            branches.add(new NewBranch(branch.getBranchId(), branch.getForwardUrl(), branch.getBackwardUrl(),
-                    payload(branch.getPayload()), List.copyOf(branch.getAfterList())));
-        }
-        return branches;
+        return from.stream().map(ProtoRequests::known).map(branch -> new NewBranch(branch.getBranchId(),
+                branch.getForwardUrl(), branch.getBackwardUrl(), payload(branch.getPayload()),
+                List.copyOf(branch.getAfterList()))).toList();
     }
 
     private static Payload payload(ByteString bytes) {
@@ -92,18 +92,14 @@ final class ProtoRequests {
     }
 
     static List<Command.Tried> tried(RegisterRequest from) {
-        List<Command.Tried> trys = new ArrayList<>(from.getTriedCount());
-        for (TriedBranch tried : from.getTriedList()) {
-            known(tried);
-            trys.add(new Command.Tried(tried.getBranchId(),
-                    tried.hasResult() ? payload(tried.getResult()) : null));
-        }
-        return trys;
+        return from.getTriedList().stream().map(ProtoRequests::known).map(
+                tried -> new Command.Tried(tried.getBranchId(), tried.hasResult() ? payload(tried.getResult()) : null))
+                .toList();
     }
 
     static Command.Decide decision(DecideRequest from) {
         known(from);
-        return new Command.Decide(from.getGid(), ProtoNames.decision(from.getDecision()), from.getReason(),
+        return new Command.Decide(from.getGid(), ProtoEnum.DECISION.required(from.getDecisionValue()), from.getReason(),
                 tryResults(from.getTryResultsList()), Command.CallChanges.NONE, from.getGivenUpList());
     }
 
@@ -115,23 +111,19 @@ final class ProtoRequests {
     }
 
     private static List<Command.TryResult> tryResults(List<TryResult> from) {
-        List<Command.TryResult> results = new ArrayList<>(from.size());
-        for (TryResult result : from) {
-            known(result);
-            results.add(new Command.TryResult(result.getBranchId(), payload(result.getResult())));
-        }
-        return results;
+        return from.stream().map(ProtoRequests::known)
+                .map(result -> new Command.TryResult(result.getBranchId(), payload(result.getResult()))).toList();
     }
 
     static ListQuery query(ListRequest from) {
         known(from);
-        return new ListQuery(from.getStatesList().stream().map(ProtoNames::state).toList(),
-                ProtoNames.anyMode(from.getMode()), from.getBusinessKey(),
+        return new ListQuery(from.getStatesValueList().stream().map(ProtoEnum.STATE::required).toList(),
+                ProtoEnum.MODE.optional(from.getModeValue()), from.getBusinessKey(),
                 time("fromUnixMillis", from.getFromUnixMillis()),
                 time("toUnixMillis", from.getToUnixMillis()),
                 from.hasNeedsAttention() ? from.getNeedsAttention() : null, from.hasPaused() ? from.getPaused() : null,
                 from.getCursor(), from.getLimit() == 0 ? Bounds.DEFAULT_PAGE : from.getLimit(), false,
-                ProtoNames.anyKind(from.getKind())).withType(ProtoNames.anyType(from.getType()));
+                ProtoEnum.KIND.optional(from.getKindValue())).withType(type(from.getType()));
     }
 
     static BatchCommand batch(OperateAllRequest from) {
@@ -140,19 +132,26 @@ final class ProtoRequests {
             throw ApiProblem.field("dryRun", "missing", "true or false");
         }
         OperatorFilter filter = known(from.getFilter());
-        var action = ProtoNames.action(from.getAction());
-        // A dry run of a settle needs no reason.
-        boolean asksOnly = from.getDryRun() && OperatorCommand.isIrreversible(action) && from.getReason().isBlank();
+        var action = ProtoEnum.ACTION.required(from.getActionValue());
         return new BatchCommand(
-                new OperatorCommand(action, from.getActor(), asksOnly ? "dry run" : from.getReason()),
-                new BatchCommand.Filter(filter.getStatesList().stream().map(ProtoNames::state).toList(),
-                        ProtoNames.anyMode(filter.getMode()), time("filter.fromUnixMillis", filter.getFromUnixMillis()),
+                BatchCommand.commandOf(action, from.getActor(), from.getReason(), from.getDryRun()),
+                new BatchCommand.Filter(filter.getStatesValueList().stream().map(ProtoEnum.STATE::required).toList(),
+                        ProtoEnum.MODE.optional(filter.getModeValue()), time("filter.fromUnixMillis", filter.getFromUnixMillis()),
                         time("filter.toUnixMillis", filter.getToUnixMillis()),
                         filter.hasNeedsAttention() ? filter.getNeedsAttention() : null,
                         filter.hasPaused() ? filter.getPaused() : null, filter.getErrorContains(), filter.getTarget(),
-                        ProtoNames.anyKind(filter.getKind()), ProtoNames.anyType(filter.getType()), "", null,
+                        ProtoEnum.KIND.optional(filter.getKindValue()), type(filter.getType()), "", null,
                         null),
                 from.getDryRun(), from.hasConfirmCount() ? from.getConfirmCount() : null, from.getCursor());
+    }
+
+    /** Null for any. */
+    private static @Nullable TransactionType type(String name) {
+        List<String> names = Stream.of(TransactionType.values()).map(ApiJson::name).toList();
+        if (!name.isEmpty() && !names.contains(name)) {
+            throw ApiProblem.field("type", "missing or unknown", String.join(", ", names));
+        }
+        return name.isEmpty() ? null : TransactionType.values()[names.indexOf(name)];
     }
 
     private static long time(String name, long unixMillis) {

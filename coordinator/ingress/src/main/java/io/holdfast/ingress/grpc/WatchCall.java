@@ -11,6 +11,7 @@ import io.holdfast.ingress.api.NativeApi;
 import io.holdfast.rpc.v1.TransactionSummary;
 import io.holdfast.rpc.v1.WatchRequest;
 import io.holdfast.runtime.Lifecycle;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -33,7 +34,7 @@ final class WatchCall {
             StreamObserver<TransactionSummary> observer, ServiceRequestContext context) {
         WatchCall call = new WatchCall((ServerCallStreamObserver<TransactionSummary>) observer);
         context.clearRequestTimeout();
-        call.to.setOnReadyHandler(call::tell);
+        call.to.setOnReadyHandler(call::sendNewest);
         CompletableFuture<Coordinator.Watch> watching;
         try {
             watching = api.operations().watch(coordinator, ProtoRequests.known(request).getGid(),
@@ -60,16 +61,16 @@ final class WatchCall {
 
     private void changed(Transaction transaction) {
         newest = transaction;
-        tell();
+        sendNewest();
     }
 
-    private void tell() {
+    private void sendNewest() {
         Transaction next = newest;
         if (over || next == null || !to.isReady()) {
             return;
         }
         newest = null;
-        TransactionSummary summary = ProtoViews.summary(next);
+        TransactionSummary summary = ProtoViews.summary(next, List.of());
         // Ignore an update that changes only the time.
         TransactionSummary news = summary.toBuilder().clearUpdatedUnixMillis().build();
         if (!news.equals(sent)) {

@@ -1,15 +1,12 @@
 package io.holdfast.ingress.rest;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.linecorp.armeria.common.AggregatedHttpResponse;
 import io.holdfast.admin.TimeBudget;
 import io.holdfast.core.Command.OperatorAction;
-import io.holdfast.engine.AuditPage;
 import io.holdfast.engine.AuditPosition;
 import io.holdfast.engine.AuditQuery;
 import io.holdfast.engine.operations.Bounds;
-import io.holdfast.protocol.Answers;
+import io.holdfast.ingress.view.AuditView;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
@@ -42,21 +39,7 @@ final class AuditHandler {
             boolean isIndexing = page.next() != null && page.lines().size() < query.limit();
             return isIndexing && !budget.isSpent()
                     ? read(request, query, budget)
-                    : CompletableFuture.completedFuture(RestAnswers.ok(json(page)));
+                    : CompletableFuture.completedFuture(RestAnswers.ok(AuditView.page(page)));
         }, request.readers());
-    }
-
-    private static ObjectNode json(AuditPage page) {
-        ObjectNode json = Answers.object();
-        ArrayNode lines = json.putArray("lines");
-        for (AuditPage.Line line : page.lines()) {
-            ObjectNode shown = TransactionJson.auditLine(line.audit()).put("gid", line.gid());
-            TransactionJson.putText(shown, "businessKey", line.businessKey());
-            lines.add(shown.put("stateNow", line.stateNow().name()));
-        }
-        if (page.next() != null) {
-            json.put("nextCursor", page.next().cursor());
-        }
-        return json.put("truncated", page.truncated());
     }
 }

@@ -1,7 +1,5 @@
 package io.holdfast.ingress.rest;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.linecorp.armeria.common.HttpHeaderNames;
 import com.linecorp.armeria.common.HttpResponse;
 import com.linecorp.armeria.common.HttpResponseWriter;
@@ -14,9 +12,10 @@ import io.holdfast.engine.ChangeFeed;
 import io.holdfast.engine.Coordinator;
 import io.holdfast.engine.operations.Bounds;
 import io.holdfast.ingress.api.NativeApi;
-import io.holdfast.protocol.Answers;
+import io.holdfast.ingress.view.SummaryView;
 import io.holdfast.runtime.Lifecycle;
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
@@ -29,6 +28,8 @@ final class EventStreams {
 
     private final NativeApi api;
     private final Lifecycle lifecycle;
+
+    private record Changes(List<SummaryView> transactions, boolean skipped) {}
 
     EventStreams(NativeApi api, Lifecycle lifecycle) {
         this.api = api;
@@ -70,10 +71,9 @@ final class EventStreams {
         } else if (events.isWritable()) {
             ChangeFeed.Batch batch = feed.poll(limit);
             if (!batch.transactions().isEmpty()) {
-                ObjectNode data = Answers.object();
-                ArrayNode transactions = data.putArray("transactions");
-                batch.transactions().forEach(changed -> transactions.add(TransactionJson.summary(changed)));
-                events.event("transactions", data.put("skipped", batch.skipped()));
+                events.event("transactions", new Changes(
+                        batch.transactions().stream().map(changed -> SummaryView.of(changed, List.of())).toList(),
+                        batch.skipped()));
             }
         }
     }

@@ -1,9 +1,10 @@
 package io.holdfast.ingress.rest;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.linecorp.armeria.common.HttpData;
 import com.linecorp.armeria.common.HttpResponseWriter;
+import io.holdfast.admin.json.ApiJson;
 import io.netty.util.concurrent.EventExecutor;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
@@ -60,8 +61,8 @@ final class EventWriter {
         return writable;
     }
 
-    void event(String name, ObjectNode data) {
-        send("event: " + name + "\ndata: " + data + "\n\n");
+    void event(String name, Record data) {
+        send("event: " + name + "\ndata: " + new String(ApiJson.bytes(data), StandardCharsets.UTF_8) + "\n\n");
     }
 
     void heartbeat() {

@@ -4,11 +4,8 @@ import com.linecorp.armeria.common.AggregatedHttpResponse;
 import com.linecorp.armeria.server.ServerBuilder;
 import io.holdfast.admin.health.HealthReporter;
 import io.holdfast.admin.health.Thresholds;
-import io.holdfast.ingress.http.Endpoints;
 import io.holdfast.ingress.http.Entrance;
 import java.time.Duration;
-import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /** Serves the health report. */
@@ -27,18 +24,16 @@ public final class HealthReportEndpoint {
     }
 
     public void bind(ServerBuilder server) {
-        new Endpoints(server, entrance, "v1_", RestAnswers::refusal).get(HealthReporter.PATH, "getHealthReport",
-                this::get);
+        new RestRoutes(server, entrance).get(HealthReporter.PATH, "getHealthReport", this::get);
     }
 
-    private CompletableFuture<AggregatedHttpResponse> get(Endpoints.Request request) {
-        QueryFields query = new QueryFields(Objects.requireNonNull(request.route()).queryParams(),
-                Set.of(UNUSED, REJECTING, LOCKED), Set.of());
+    private CompletableFuture<AggregatedHttpResponse> get(RestRequest request) {
+        QueryFields query = request.query(UNUSED, REJECTING, LOCKED);
         Thresholds thresholds = new Thresholds(seconds(query, UNUSED, Thresholds.DEFAULT.unused()),
                 seconds(query, REJECTING, Thresholds.DEFAULT.rejecting()),
                 seconds(query, LOCKED, Thresholds.DEFAULT.locked()));
-        return reporter.report(request.coordinator(), request.session().principal(), thresholds, request.readers())
-                .thenApply(report -> RestAnswers.ok(report.toJson()));
+        return reporter.report(request.coordinator(), request.caller(), thresholds, request.readers())
+                .thenApply(RestAnswers::ok);
     }
 
     private static Duration seconds(QueryFields query, String name, Duration fallback) {

@@ -14,10 +14,10 @@ import io.holdfast.protocol.StrictUtf8;
 import java.io.IOException;
 import java.nio.charset.CharacterCodingException;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BiFunction;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.StreamSupport;
@@ -109,9 +109,9 @@ final class JsonBody {
     }
 
     /** A name of an enumeration in the spelling of this interface; null if absent. */
-    <E extends Enum<E>> @Nullable E oneOf(String name, Class<E> type, boolean lowerCase) {
+    <E extends Enum<E>> @Nullable E oneOf(String name, Class<E> type) {
         JsonNode node = value(name);
-        return node == null ? null : Names.parse(where + name, text(where + name, node), type, lowerCase);
+        return node == null ? null : Constants.parse(where + name, text(where + name, node), type);
     }
 
     /** A whole number; null if absent. Values from 2^53 are refused, because not every JSON reader can represent them. */
@@ -191,8 +191,13 @@ final class JsonBody {
         return StreamSupport.stream(node.spliterator(), false).toList();
     }
 
-    /** The entries of an object with names that the client chooses; empty if absent. */
-    List<Map.Entry<String, JsonNode>> entries(String name) {
+    /** Converts each entry of an object whose names the client chooses and whose values are texts; empty if absent. */
+    <T> List<T> textEntries(String name, BiFunction<String, String, T> convert) {
+        return entries(name, (key, value) -> convert.apply(key, text(where + name + "." + ApiProblem.shown(key), value)));
+    }
+
+    /** Converts each entry of an object whose names the client chooses; empty if absent. */
+    <T> List<T> entries(String name, BiFunction<String, JsonNode, T> convert) {
         JsonNode node = value(name);
         if (node == null) {
             return List.of();
@@ -200,12 +205,7 @@ final class JsonBody {
         if (!node.isObject()) {
             throw ApiProblem.field(where + name, typeOf(node), "an object");
         }
-        return List.copyOf(node.properties());
-    }
-
-    /** The text of an entry. */
-    String textOf(String name, Map.Entry<String, JsonNode> entry) {
-        return text(where + name + "." + ApiProblem.shown(entry.getKey()), entry.getValue());
+        return node.propertyStream().map(entry -> convert.apply(entry.getKey(), entry.getValue())).toList();
     }
 
     /** The bytes that are passed on to participants: the JSON text of the value, also of null; no bytes if absent. */
@@ -231,30 +231,5 @@ final class JsonBody {
             case BOOLEAN -> "true or false";
             case NULL, MISSING -> "null";
         };
-    }
-
-    /** The spelling of enumerations in this interface. */
-    static final class Names {
-
-        private Names() {
-        }
-
-        static String of(Enum<?> value) {
-            return value.name().toLowerCase(Locale.ROOT);
-        }
-
-        /** Ignores case: some languages write the name of a constant. */
-        static <E extends Enum<E>> E parse(String name, String text, Class<E> type, boolean lowerCase) {
-            for (E constant : type.getEnumConstants()) {
-                if (text.equalsIgnoreCase(constant.name())) {
-                    return constant;
-                }
-            }
-            StringBuilder allowed = new StringBuilder();
-            for (E constant : type.getEnumConstants()) {
-                allowed.append(allowed.isEmpty() ? "" : ", ").append(lowerCase ? of(constant) : constant.name());
-            }
-            throw ApiProblem.field(name, ApiProblem.shown(text), allowed.toString());
-        }
     }
 }

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.linecorp.armeria.server.ServerBuilder;
 import io.holdfast.admin.monitoring.Monitoring;
 import io.holdfast.ingress.api.NativeApi;
-import io.holdfast.ingress.http.Endpoints;
 import io.holdfast.ingress.http.Entrance;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -23,13 +22,13 @@ public final class MonitoringEndpoints {
     }
 
     public void bind(ServerBuilder server) {
-        Endpoints endpoints = new Endpoints(server, entrance, "v1_", RestAnswers::refusal);
-        endpoints.get(RestEndpoints.TRANSACTIONS + "/{gid}/attempts", "listAttempts", report(this::attempts));
-        endpoints.get("/api/v1/participants", "listParticipants", report(request -> monitoring.participants()));
-        endpoints.get("/api/v1/statistics", "getStatistics",
+        RestRoutes routes = new RestRoutes(server, entrance);
+        routes.get(RestEndpoints.TRANSACTIONS + "/{gid}/attempts", "listAttempts", report(this::attempts));
+        routes.get("/api/v1/participants", "listParticipants", report(request -> monitoring.participants()));
+        routes.get("/api/v1/statistics", "getStatistics",
                 report(request -> CompletableFuture.supplyAsync(monitoring::statistics, request.readers())));
-        endpoints.get("/api/v1/nodes", "listNodes", report(request -> monitoring.nodes()));
-        endpoints.get(Monitoring.NODE_PATH, "getNode", report(request -> monitoring.node()));
+        routes.get("/api/v1/nodes", "listNodes", report(request -> monitoring.nodes()));
+        routes.get(Monitoring.NODE_PATH, "getNode", report(request -> monitoring.node()));
     }
 
     /** The caller's coordinator finds only the transactions that the caller may see. */
@@ -38,11 +37,7 @@ public final class MonitoringEndpoints {
                 .thenCompose(view -> monitoring.attempts(view.transaction()));
     }
 
-    private static Endpoints.Handler report(Function<RestRequest, CompletableFuture<ObjectNode>> query) {
-        return received -> {
-            RestRequest request = new RestRequest(received);
-            request.requireNoQuery();
-            return query.apply(request).thenApplyAsync(RestAnswers::ok, request.readers());
-        };
+    private static RestRoutes.Handler report(Function<RestRequest, CompletableFuture<ObjectNode>> query) {
+        return RestRoutes.withoutQuery(request -> query.apply(request).thenApplyAsync(RestAnswers::ok, request.readers()));
     }
 }

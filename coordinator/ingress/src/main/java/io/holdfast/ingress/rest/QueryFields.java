@@ -5,7 +5,6 @@ import io.holdfast.api.ErrorCode;
 import io.holdfast.api.internal.TenantNames;
 import io.holdfast.auth.Principal;
 import io.holdfast.engine.operations.ApiProblem;
-import io.holdfast.ingress.rest.JsonBody.Names;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -40,9 +39,9 @@ final class QueryFields {
         return text == null ? "" : text;
     }
 
-    /** The constant with this lower-case name; null if absent. */
+    /** The constant with this name; null if absent. */
     <E extends Enum<E>> @Nullable E oneOf(String name, Class<E> type) {
-        return text(name).isEmpty() ? null : Names.parse(name, text(name), type, true);
+        return text(name).isEmpty() ? null : Constants.parse(name, text(name), type);
     }
 
     /** The gid prefix that the parameter {@code tenant} selects; empty if absent. */

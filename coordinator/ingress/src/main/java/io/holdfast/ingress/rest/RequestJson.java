@@ -20,11 +20,10 @@ import io.holdfast.engine.operations.Beginning.PolicyRequest;
 import io.holdfast.engine.operations.Bounds;
 import io.holdfast.engine.operations.NewBranch;
 import io.holdfast.engine.operations.OperatorCommand;
-import io.holdfast.ingress.rest.JsonBody.Names;
+import io.holdfast.ingress.view.DetailView.ActionOrder;
 import io.holdfast.runtime.call.TraceContext;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -57,9 +56,9 @@ final class RequestJson {
     /** @param mode the mode of the endpoint; null if the body names it */
     static Beginning beginning(byte[] bytes, RequestHeaders headers, @Nullable Mode mode) {
         JsonBody body = JsonBody.parse(bytes, mode == null ? BEGIN : SAGA);
-        Mode given = mode != null ? mode : body.oneOf("mode", Mode.class, true);
+        Mode given = mode != null ? mode : body.oneOf("mode", Mode.class);
         Mode decided = given == null ? Mode.TCC : given;
-        Order order = body.oneOf("order", Order.class, true);
+        ActionOrder order = body.oneOf("order", ActionOrder.class);
         if (order != null && decided == Mode.TCC) {
             throw ApiProblem.field("order", "given", "only in a Saga");
         }
@@ -69,19 +68,14 @@ final class RequestJson {
         }
         TraceContext trace = TraceContext.of(headers).nestedIn(parentGid);
         return new Beginning(WIRE, gid(body), optional(body, "businessKey"), decided,
-                body.number("deadlineMillis", 0, Bounds.MAX_DEADLINE_MILLIS), labels(body),
-                trace.addedTo(headers(body)),
-                policy(body), order == Order.GRAPH, branches(body, decided), trace.traceparentOrNew(), parentGid);
+                body.number("deadlineMillis", 0, Bounds.MAX_DEADLINE_MILLIS), body.textEntries("labels", Label::new),
+                trace.addedTo(body.textEntries("headers", Header::new)),
+                policy(body), order == ActionOrder.GRAPH, branches(body, decided), trace.traceparentOrNew(), parentGid);
     }
 
     private static String gid(JsonBody body) {
         String gid = optional(body, "gid");
         return gid.isEmpty() ? gid : Bounds.pathSafeGid(gid);
-    }
-
-    /** The order of a Saga's actions. */
-    private enum Order {
-        SEQUENTIAL, GRAPH
     }
 
     /** A text that may be absent but not empty, because an empty text looks like a value. */
@@ -91,22 +85,6 @@ final class RequestJson {
             throw ApiProblem.field(name, "the empty string", "at least one character, or omit the field");
         }
         return text;
-    }
-
-    private static List<Label> labels(JsonBody body) {
-        List<Label> labels = new ArrayList<>();
-        for (Map.Entry<String, JsonNode> entry : body.entries("labels")) {
-            labels.add(new Label(entry.getKey(), body.textOf("labels", entry)));
-        }
-        return labels;
-    }
-
-    private static List<Header> headers(JsonBody body) {
-        List<Header> headers = new ArrayList<>();
-        for (Map.Entry<String, JsonNode> entry : body.entries("headers")) {
-            headers.add(new Header(entry.getKey(), body.textOf("headers", entry)));
-        }
-        return headers;
     }
 
     private static PolicyRequest policy(JsonBody body) {
@@ -124,17 +102,9 @@ final class RequestJson {
 
     static Registration register(byte[] bytes) {
         JsonBody body = JsonBody.parse(bytes, REGISTER);
-        List<Command.Tried> tried = new ArrayList<>();
-        for (Map.Entry<String, JsonNode> entry : body.entries("tried")) {
-            tried.add(new Command.Tried(entry.getKey(),
-                    entry.getValue().isNull() ? null : result("tried", entry).payload()));
-        }
+        List<Command.Tried> tried = body.entries("tried",
+                (id, value) -> new Command.Tried(id, value.isNull() ? null : result("tried", id, value)));
         return new Registration(branches(body, Mode.TCC), Boolean.TRUE.equals(body.flag("joined")), tried);
-    }
-
-    private static Command.TryResult result(String field, Map.Entry<String, JsonNode> entry) {
-        return new Command.TryResult(entry.getKey(),
-                Payload.of(JsonBody.bytes(field + "." + ApiProblem.shown(entry.getKey()), entry.getValue())));
     }
 
     private static List<NewBranch> branches(JsonBody body, Mode mode) {
@@ -170,7 +140,7 @@ final class RequestJson {
     }
 
     static Decision decision(JsonBody body) {
-        Decision decision = body.oneOf("decision", Decision.class, true);
+        Decision decision = body.oneOf("decision", Decision.class);
         if (decision == null) {
             throw ApiProblem.field("decision", "missing", "confirm, cancel");
         }
@@ -178,29 +148,29 @@ final class RequestJson {
     }
 
     private static List<Command.TryResult> tryResults(JsonBody body) {
-        List<Command.TryResult> results = new ArrayList<>();
-        for (Map.Entry<String, JsonNode> entry : body.entries("tryResults")) {
-            results.add(result("tryResults", entry));
-        }
-        return results;
+        return body.entries("tryResults", (id, value) -> new Command.TryResult(id, result("tryResults", id, value)));
+    }
+
+    private static Payload result(String field, String branchId, JsonNode value) {
+        return Payload.of(JsonBody.bytes(field + "." + ApiProblem.shown(branchId), value));
     }
 
     static List<String> heartbeat(byte[] bytes) {
         return JsonBody.parse(bytes, HEARTBEAT).texts("gids");
     }
 
-    /** An order for one transaction. */
-    record OperatorRequest(OperatorCommand order, String confirmGid, boolean force) {}
+    /** A command for one transaction. */
+    record OperatorRequest(OperatorCommand command, String confirmGid, boolean force) {}
 
     static OperatorRequest operator(byte[] bytes, OperatorAction action) {
-        // Most orders need no fields.
+        // Most commands need no fields.
         JsonBody body = JsonBody.parse(bytes.length == 0 ? new byte[]{'{', '}'} : bytes, OPERATOR);
         return new OperatorRequest(new OperatorCommand(action, body.text("actor"), body.text("reason")),
                 body.text("confirmGid"), Boolean.TRUE.equals(body.flag("force")));
     }
 
-    /** @param hasEmptyStates whether the filter has {@code states: []}, which generated clients may send for an unset field */
-    record BatchRequest(BatchCommand order, boolean hasEmptyStates) {}
+    /** @param warning about a part of the request that was ignored; empty for none */
+    record BatchRequest(BatchCommand command, String warning) {}
 
     static BatchRequest batch(byte[] bytes, OperatorAction action) {
         JsonBody body = JsonBody.parse(bytes, BATCH);
@@ -216,14 +186,13 @@ final class RequestJson {
                     dryRun == null ? "true or false" : "an object with at least one condition, or gids instead");
         }
         Integer confirmCount = body.integer("confirmCount", 0, Bounds.MAX_AT_ONCE);
-        // A dry run needs no reason.
-        String reason = body.text("reason");
-        boolean asksOnly = dryRun && OperatorCommand.isIrreversible(action) && reason.isBlank();
-        BatchCommand order = new BatchCommand(
-                new OperatorCommand(action, body.text("actor"), asksOnly ? "dry run" : reason),
+        BatchCommand command = new BatchCommand(
+                BatchCommand.commandOf(action, body.text("actor"), body.text("reason"), dryRun),
                 filter == null || !gids.isEmpty() ? new BatchCommand.Gids(gids) : filter(filter), dryRun, confirmCount,
                 body.text("cursor"));
-        return new BatchRequest(order, filter != null && filter.has("states") && filter.texts("states").isEmpty());
+        boolean hasEmptyStates = filter != null && filter.has("states") && filter.texts("states").isEmpty();
+        return new BatchRequest(command,
+                hasEmptyStates ? "filter.states is empty and was ignored; only the other conditions apply" : "");
     }
 
     private static boolean hasCondition(JsonBody filter) {
@@ -237,19 +206,17 @@ final class RequestJson {
                 throw ApiProblem.field("filter." + name, "empty", "a value; omit the field to match all transactions");
             }
         }
-        List<State> states = new ArrayList<>();
-        for (String state : filter.texts("states")) {
-            states.add(Names.parse("filter.states", state, State.class, false));
-        }
-        return new BatchCommand.Filter(states, filter.oneOf("mode", Mode.class, true),
+        List<State> states = filter.texts("states").stream()
+                .map(state -> Constants.parse("filter.states", state, State.class)).toList();
+        return new BatchCommand.Filter(states, filter.oneOf("mode", Mode.class),
                 Times.parse("filter.from", filter.text("from")), Times.parse("filter.to", filter.text("to")),
                 filter.flag("needsAttention"), filter.flag("paused"), filter.text("errorContains"),
-                filter.text("target"), filter.oneOf("kind", TransactionKind.class, true),
-                filter.oneOf("type", TransactionType.class, true), filter.text("cause"),
+                filter.text("target"), filter.oneOf("kind", TransactionKind.class),
+                filter.oneOf("type", TransactionType.class), filter.text("cause"),
                 filter.flag("heldAfterRestore"), filter.flag("incident"));
     }
 
     static OperatorAction action(String text) {
-        return Names.parse("action", text, OperatorAction.class, true);
+        return Constants.parse("action", text, OperatorAction.class);
     }
 }

@@ -7,6 +7,7 @@ import io.holdfast.admission.access.RedactedView;
 import io.holdfast.auth.Principal;
 import io.holdfast.engine.Coordinator;
 import io.holdfast.ingress.http.Endpoints;
+import io.holdfast.ingress.view.LockViews;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
@@ -25,8 +26,8 @@ record RestRequest(Endpoints.Request received) {
     }
 
     /** Shows row locks as far as the caller may see them. */
-    LockJson lockJson() {
-        return new LockJson(RedactedView.seesBusinessData(caller()));
+    LockViews lockViews() {
+        return new LockViews(RedactedView.seesBusinessData(caller()));
     }
 
     RequestHeaders headers() {
@@ -66,12 +67,13 @@ record RestRequest(Endpoints.Request received) {
         return route == null ? null : route.log().whenComplete();
     }
 
+    /** Rejects parameters other than these. */
+    QueryFields query(String... known) {
+        return query(Set.of(known), Set.of());
+    }
+
     QueryFields query(Set<String> known, Set<String> repeatable) {
         ServiceRequestContext route = received.route();
         return new QueryFields(route == null ? QueryParams.of() : NamedGid.others(route), known, repeatable);
-    }
-
-    void requireNoQuery() {
-        query(Set.of(), Set.of());
     }
 }

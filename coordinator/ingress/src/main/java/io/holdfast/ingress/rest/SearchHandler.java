@@ -1,7 +1,5 @@
 package io.holdfast.ingress.rest;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.linecorp.armeria.common.AggregatedHttpResponse;
 import io.holdfast.admin.TimeBudget;
 import io.holdfast.admin.search.Search;
@@ -14,8 +12,7 @@ import io.holdfast.engine.Coordinator.ListQuery;
 import io.holdfast.engine.TransactionType;
 import io.holdfast.engine.operations.ApiProblem;
 import io.holdfast.engine.operations.Bounds;
-import io.holdfast.ingress.rest.JsonBody.Names;
-import io.holdfast.protocol.Answers;
+import io.holdfast.ingress.view.SearchView;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -37,7 +34,7 @@ final class SearchHandler {
     static CompletableFuture<AggregatedHttpResponse> search(RestRequest request) {
         QueryFields fields = request.query(PARAMETERS, Set.of("state", "label"));
         List<State> states = fields.texts("state").stream()
-                .map(state -> Names.parse("state", state, State.class, false)).toList();
+                .map(state -> Constants.parse("state", state, State.class)).toList();
         ListQuery query = new ListQuery(states, fields.oneOf("mode", Mode.class), fields.text("businessKey"),
                 Times.parse("from", fields.text("from")), Times.parse("to", fields.text("to")),
                 fields.flag("needsAttention"), fields.flag("paused"), fields.text("cursor"),
@@ -50,8 +47,7 @@ final class SearchHandler {
                 fields.flag("heldAfterRestore"));
         boolean countsTotal = Boolean.TRUE.equals(fields.flag("total"));
         return new Search(request.coordinator(), query, filter, countsTotal, request.readers(), TimeBudget.ofRequest())
-                .run().thenApplyAsync(result -> RestAnswers.ok(
-                        NoticeJson.put(json(result, countsTotal), "notices", result.notices())), request.readers());
+                .run().thenApplyAsync(result -> RestAnswers.ok(SearchView.of(result, countsTotal)), request.readers());
     }
 
     private static Label label(String text) {
@@ -60,20 +56,5 @@ final class SearchHandler {
             throw ApiProblem.field("label", ApiProblem.shown(text), "NAME=VALUE");
         }
         return new Label(text.substring(0, separator), text.substring(separator + 1));
-    }
-
-    private static ObjectNode json(Search.Result result, boolean withTotal) {
-        ObjectNode json = Answers.object();
-        ArrayNode transactions = json.putArray("transactions");
-        result.matches()
-                .forEach(match -> transactions.add(TransactionJson.summary(match.transaction(), match.calls())));
-        TransactionJson.putText(json, "nextCursor", result.nextCursor());
-        if (withTotal) {
-            json.put("total", result.total()).put("totalExact", result.complete());
-        }
-        ObjectNode searched = json.putObject("searched").put("transactions", result.examined()).put("complete",
-                result.complete());
-        TransactionJson.putTime(searched, "reachedAt", result.reachedWallMillis());
-        return json;
     }
 }

@@ -1,7 +1,6 @@
 package io.holdfast.ingress.rest;
 
 import com.linecorp.armeria.server.ServerBuilder;
-import io.holdfast.ingress.http.Endpoints;
 import io.holdfast.ingress.http.Entrance;
 import io.holdfast.protocol.Answers;
 import java.util.concurrent.CompletableFuture;
@@ -15,7 +14,7 @@ public final class SeataStatusEndpoint {
     private volatile Supplier<CompletableFuture<Boolean>> isSuspended = () -> CompletableFuture.completedFuture(true);
 
     public void bind(ServerBuilder server, Entrance entrance) {
-        new Endpoints(server, entrance, "v1_", RestAnswers::refusal).get(PATH, "getSeataStatus",
+        new RestRoutes(server, entrance).get(PATH, "getSeataStatus",
                 request -> isSuspended.get()
                         .thenApply(suspended -> RestAnswers.ok(Answers.object().put("suspended", suspended))));
     }

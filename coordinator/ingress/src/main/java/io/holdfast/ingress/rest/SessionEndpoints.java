@@ -10,6 +10,7 @@ import com.linecorp.armeria.common.HttpStatus;
 import com.linecorp.armeria.common.RequestHeaders;
 import com.linecorp.armeria.server.ServerBuilder;
 import com.linecorp.armeria.server.ServiceRequestContext;
+import io.holdfast.admin.json.ApiJson;
 import io.holdfast.admission.access.Session;
 import io.holdfast.admission.audit.AuditEvent;
 import io.holdfast.admission.identity.ConsoleSessions;
@@ -169,7 +170,7 @@ public final class SessionEndpoints {
     }
 
     private ObjectNode json(Authentication authentication, Principal principal, @Nullable Instant expiresAt) {
-        ObjectNode body = Answers.object().put("authentication", JsonBody.Names.of(authentication))
+        ObjectNode body = Answers.object().put("authentication", ApiJson.name(authentication))
                 .put("actor", principal.actor()).put("tokenName", principal.name())
                 .put("role", principal.role().wireName())
                 .put("tenant", principal.tenant()).put("expiresAt", expiresAt == null ? null : expiresAt.toString())

@@ -5,18 +5,17 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.linecorp.armeria.common.AggregatedHttpResponse;
 import com.linecorp.armeria.server.ServerBuilder;
 import io.holdfast.admin.diagnosis.Diagnosis;
+import io.holdfast.admin.json.ApiJson;
 import io.holdfast.core.Transaction;
 import io.holdfast.delivery.branch.WorkflowSteps;
 import io.holdfast.engine.Coordinator.PendingCall;
 import io.holdfast.ingress.api.NativeApi;
-import io.holdfast.ingress.http.Endpoints;
 import io.holdfast.ingress.http.Entrance;
 import io.holdfast.protocol.Answers;
 import io.holdfast.rpc.v1.DescribeReply;
 import io.holdfast.rpc.v1.DescribeRequest;
 import io.holdfast.rpc.v1.DescribedStep;
 import java.util.List;
-import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -38,9 +37,8 @@ public final class StepEndpoints {
     }
 
     public void bind(ServerBuilder server) {
-        new Endpoints(server, entrance, "v1_", RestAnswers::refusal).get(
-                RestEndpoints.TRANSACTIONS + "/{gid}/branches/{branchId}/steps", "listSteps",
-                request -> list(new RestRequest(request)));
+        new RestRoutes(server, entrance).get(
+                RestEndpoints.TRANSACTIONS + "/{gid}/branches/{branchId}/steps", "listSteps", this::list);
     }
 
     private CompletableFuture<AggregatedHttpResponse> list(RestRequest request) {
@@ -73,7 +71,7 @@ public final class StepEndpoints {
         ArrayNode listed = json.putArray("steps");
         switch (result) {
             case WorkflowSteps.Unavailable missing ->
-                json.put("status", missing.reason().name().toLowerCase(Locale.ROOT)).put("detail", missing.detail());
+                json.put("status", ApiJson.name(missing.reason())).put("detail", missing.detail());
             case WorkflowSteps.Available(String service, DescribeReply page) -> {
                 json.put("status", "available").put("service", service).put("state", page.getState())
                         .put("changedAt", Times.text(page.getChangedAtMillis()));

@@ -11,7 +11,6 @@ import io.holdfast.admission.settings.NamedToken;
 import io.holdfast.admission.tenant.TenantUsage;
 import io.holdfast.admission.tenant.Tenants;
 import io.holdfast.auth.Principal;
-import io.holdfast.ingress.http.Endpoints;
 import io.holdfast.ingress.http.Entrance;
 import io.holdfast.protocol.Answers;
 import java.util.Comparator;
@@ -42,11 +41,9 @@ public final class TenantEndpoints {
     }
 
     public void bind(ServerBuilder server, Entrance entrance) {
-        new Endpoints(server, entrance, "v1_", RestAnswers::refusal).get("/api/v1/tenants", "listTenants", request -> {
-            new RestRequest(request).requireNoQuery();
-            return CompletableFuture.supplyAsync(() -> RestAnswers.ok(report(request.session().principal().tenant())),
-                    request.readers());
-        });
+        new RestRoutes(server, entrance).get("/api/v1/tenants", "listTenants",
+                RestRoutes.withoutQuery(request -> CompletableFuture
+                        .supplyAsync(() -> RestAnswers.ok(report(request.caller().tenant())), request.readers())));
     }
 
     private ObjectNode report(@Nullable String callerTenant) {

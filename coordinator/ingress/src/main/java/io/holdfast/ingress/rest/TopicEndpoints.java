@@ -6,12 +6,10 @@ import com.fasterxml.jackson.databind.util.RawValue;
 import com.linecorp.armeria.common.AggregatedHttpResponse;
 import com.linecorp.armeria.server.ServerBuilder;
 import io.holdfast.core.StoredValue;
-import io.holdfast.ingress.http.Endpoints;
 import io.holdfast.ingress.http.Entrance;
 import io.holdfast.protocol.Answers;
 import io.holdfast.protocol.dtm.DtmNamespaces;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /** Lists topics with their subscribers. The caller's coordinator limits them to its tenant. */
@@ -21,12 +19,11 @@ public final class TopicEndpoints {
     private static final int MAX_PAGE = 100;
 
     public void bind(ServerBuilder server, Entrance entrance) {
-        new Endpoints(server, entrance, "v1_", RestAnswers::refusal).get("/api/v1/topics", "listTopics",
-                request -> list(new RestRequest(request)));
+        new RestRoutes(server, entrance).get("/api/v1/topics", "listTopics", TopicEndpoints::list);
     }
 
     private static CompletableFuture<AggregatedHttpResponse> list(RestRequest request) {
-        QueryFields query = request.query(Set.of("limit", "cursor"), Set.of());
+        QueryFields query = request.query("limit", "cursor");
         int limit = query.number("limit", MAX_PAGE, 1, MAX_PAGE);
         return request.coordinator().values(DtmNamespaces.TOPICS, query.text("cursor"), limit + 1)
                 .thenApplyAsync(found -> RestAnswers.ok(page(found, limit)), request.readers());

@@ -3,13 +3,13 @@ package io.holdfast.ingress.rest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.admin.json.ApiJson;
 import io.holdfast.api.Decision;
 import io.holdfast.api.Mode;
 import io.holdfast.api.State;
 import io.holdfast.api.TransactionKind;
 import io.holdfast.core.Branch.Progress;
 import io.holdfast.core.Command.OperatorAction;
-import io.holdfast.ingress.rest.JsonBody.Names;
 import io.holdfast.node.testing.TestServer;
 import io.holdfast.protocol.Answers;
 import java.net.http.HttpRequest;
@@ -69,11 +69,11 @@ class OpenApiDocumentTest {
         JsonNode schemas = Answers.JSON.readTree(OpenApiDocument.read())
                 .at("/components/schemas");
         assertNames(schemas, "State", State.values(), State::name);
-        assertNames(schemas, "Mode", Mode.values(), Names::of);
+        assertNames(schemas, "Mode", Mode.values(), ApiJson::name);
         assertNames(schemas, "Kind", TransactionKind.values(), TransactionKind::wireName);
-        assertNames(schemas, "Decision", Decision.values(), Names::of);
-        assertNames(schemas, "OperatorAction", OperatorAction.values(), Names::of);
-        assertNames(schemas, "Progress", Progress.values(), Names::of);
+        assertNames(schemas, "Decision", Decision.values(), ApiJson::name);
+        assertNames(schemas, "OperatorAction", OperatorAction.values(), ApiJson::name);
+        assertNames(schemas, "Progress", Progress.values(), ApiJson::name);
     }
 
     /** The generator for Go makes a constant of each, and all constants of a package share one space of names. */
