@@ -1,9 +1,7 @@
 package io.holdfast.admin.command;
 
-import io.holdfast.admin.diagnosis.OwedCall;
 import io.holdfast.admin.notice.Notice;
-import io.holdfast.admin.overview.CauseKey;
-import io.holdfast.admin.search.TargetFilter;
+import io.holdfast.admin.search.CallFilter;
 import io.holdfast.api.Mode;
 import io.holdfast.api.State;
 import io.holdfast.api.TransactionKind;
@@ -74,33 +72,26 @@ public record BatchCommand(OperatorCommand command, Selection selection, boolean
     /**
      * The conditions. Null, 0 and an empty list or text match everything, but at least one condition is needed.
      *
-     * @param states        unfinished states
-     * @param errorContains part of the last error of a branch
-     * @param target        host and port of a participant to which a call is owed
-     * @param cause         the id of a cause in the overview
-     * @param incident      whether it records an incident of Seata's clients
+     * @param states   unfinished states
+     * @param incident whether it records an incident of Seata's clients
      */
     public record Filter(List<State> states, @Nullable Mode mode, long createdFromWallMillis, long createdToWallMillis,
-            @Nullable Boolean needsAttention, @Nullable Boolean paused, String errorContains, String target,
-            @Nullable TransactionKind kind, @Nullable TransactionType type, String cause,
+            @Nullable Boolean needsAttention, @Nullable Boolean paused, CallFilter calls,
+            @Nullable TransactionKind kind, @Nullable TransactionType type,
             @Nullable Boolean heldAfterRestore, @Nullable Boolean incident) implements Selection {
 
         private static final List<State> UNFINISHED = Arrays.stream(State.values()).filter(s -> !s.isFinished())
                 .toList();
 
         public Filter {
-            CauseKey.checkId("filter.cause", cause);
-            Bounds.text("filter.errorContains", errorContains, 0, 256);
-            Bounds.text("filter.target", target, 0, 256);
-            target = target.isEmpty() ? target : TargetFilter.normalize("filter.target", target);
-            if (!errorContains.isEmpty() && errorContains.isBlank()) {
+            if (!calls.errorContains().isEmpty() && calls.errorContains().isBlank()) {
                 throw ApiProblem.field("filter.errorContains", "blank", "a part of an error message");
             }
             Bounds.timeRange("filter.", createdFromWallMillis, createdToWallMillis);
             if (states.isEmpty() && mode == null && kind == null && type == null && createdFromWallMillis == 0
                     && createdToWallMillis == 0
-                    && needsAttention == null && paused == null && errorContains.isEmpty() && target.isEmpty()
-                    && cause.isEmpty() && heldAfterRestore == null && incident == null) {
+                    && needsAttention == null && paused == null && calls.isEmpty()
+                    && heldAfterRestore == null && incident == null) {
                 throw ApiProblem.field("filter", "empty", "at least one condition");
             }
             for (State state : states) {
@@ -117,15 +108,10 @@ public record BatchCommand(OperatorCommand command, Selection selection, boolean
         }
 
         /** Checks the conditions that the list of the engine does not support. */
-        public boolean matches(Transaction transaction, List<PendingCall> calls) {
-            return (errorContains.isEmpty() || OwedCall.hasError(transaction, calls, errorContains))
-                    && (heldAfterRestore == null || heldAfterRestore == transaction.isHeld())
+        public boolean matches(Transaction transaction, List<PendingCall> pending) {
+            return (heldAfterRestore == null || heldAfterRestore == transaction.isHeld())
                     && (incident == null || incident == transaction.terms().kindTerms().isIncident())
-                    && matchesTarget(transaction) && CauseKey.matches(cause, transaction, calls);
-        }
-
-        boolean matchesTarget(Transaction transaction) {
-            return target.isEmpty() || OwedCall.urls(transaction).anyMatch(url -> TargetFilter.matches(target, url));
+                    && calls.matches(transaction, pending);
         }
     }
 

@@ -2,8 +2,6 @@ package io.holdfast.admin.command;
 
 import io.holdfast.admin.notice.Notice;
 import io.holdfast.admin.notice.Notices;
-import io.holdfast.admin.search.FilterLimits;
-import io.holdfast.admin.search.TargetFilter;
 import io.holdfast.admission.access.Session;
 import io.holdfast.api.ErrorCode;
 import io.holdfast.api.State;
@@ -63,8 +61,7 @@ public final class BatchRun {
             case BatchCommand.Filter filter -> collect(filter, batch.cursor()).thenApply(nextCursor -> {
                 rejectIncompleteTarget(nextCursor);
                 rejectUnknownErrors(filter);
-                FilterLimits.describe(filter.target(), filter.errorContains(), filter.cause(),
-                        gids.isEmpty() && batch.cursor().isEmpty(), notices);
+                filter.calls().describeLimits(false, gids.isEmpty() && batch.cursor().isEmpty(), notices);
                 notices.addIf(filter.kind() == TransactionKind.WORKFLOW || filter.type() == TransactionType.WORKFLOW,
                         Notice.Type.ONLY_DTM_WORKFLOWS);
                 return nextCursor;
@@ -204,18 +201,16 @@ public final class BatchRun {
                 refusal(transaction)
                         .ifPresentOrElse(message -> notices.add(Notice.Type.SKIPPED_UNSAFE, transaction.gid()),
                                 () -> include(transaction));
-            } else if (!filter.errorContains().isEmpty() && transaction.isPaused()
-                    && filter.matchesTarget(transaction)) {
+            } else if (!filter.calls().errorContains().isEmpty() && transaction.isPaused()
+                    && filter.calls().matchesTarget(transaction)) {
                 skippedPaused = true;
                 skippedPausedWithoutError |= transaction.branches().stream()
                         .allMatch(branch -> branch.lastError().isEmpty());
-            } else if (!filter.cause().isEmpty() && !filter.target().isEmpty() && filter.matchesTarget(transaction)
+            } else if (!filter.calls().cause().isEmpty() && !filter.calls().target().isEmpty() && filter.calls().matchesTarget(transaction)
                     && (filter.paused() == null || filter.paused() == transaction.isPaused())) {
                 notices.add(Notice.Type.OTHER_ROWS, transaction.gid());
             } else {
-                TargetFilter.completions(filter.target(), transaction)
-                        .limit(TargetFilter.MAX_SUGGESTIONS - suggestedTargets.size())
-                        .forEach(suggestedTargets::add);
+                filter.calls().suggestTargets(transaction, suggestedTargets);
             }
         }
         return !page.nextCursor().isEmpty() && gids.size() < Bounds.MAX_AT_ONCE && ++pages < MAX_PAGES;

@@ -5,9 +5,10 @@ import io.micrometer.core.instrument.Timer;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** Samples the rejection counters to tell for how long they have been rising. Thread-safe. */
-final class RejectionHistory {
+public final class RejectionHistory {
 
     /** The key for rejections of any cause. The others are names of flow rules, which contain slashes. */
     static final String SERVER = "server";
@@ -30,8 +31,7 @@ final class RejectionHistory {
         Map<String, Double> counts = new HashMap<>();
         meters.find("holdfast.rule.begins").tag("result", "refused").counters()
                 .forEach(counter -> counts.put(String.valueOf(counter.getId().getTag("rule")), counter.count()));
-        counts.put(SERVER,
-                requests("holdfast.http.request", "429") + requests("holdfast.grpc.request", "RESOURCE_EXHAUSTED"));
+        counts.put(SERVER, (double) rejectedRequests(meters));
         periods.keySet().retainAll(counts.keySet());
         periods.values().removeIf(period -> nowNanos - period.lastNanos() > PAUSE_NANOS);
         counts.forEach((key, count) -> {
@@ -45,7 +45,10 @@ final class RejectionHistory {
         return lengths;
     }
 
-    private double requests(String timer, String status) {
-        return meters.find(timer).tag("status", status).timers().stream().mapToDouble(Timer::count).sum();
+    /** The HTTP requests and gRPC calls that were rejected since the start because a limit was reached. */
+    public static long rejectedRequests(MeterRegistry meters) {
+        return Stream.of(meters.find("holdfast.http.request").tag("status", "429"),
+                meters.find("holdfast.grpc.request").tag("status", "RESOURCE_EXHAUSTED"))
+                .flatMap(search -> search.timers().stream()).mapToLong(Timer::count).sum();
     }
 }

@@ -33,15 +33,15 @@ public final class Watch implements AutoCloseable {
 
     private final Sources sources;
     private final CountDownLatch stopped = new CountDownLatch(1);
-    private final Map<String, Incident> bounds = new HashMap<>();
-    private final Map<String, Incident> participants = new HashMap<>();
-    private final Map<String, Incident> members = new HashMap<>();
-    private final Incident refusals = new Incident(LOG,
+    private final Map<String, LoggedProblem> bounds = new HashMap<>();
+    private final Map<String, LoggedProblem> participants = new HashMap<>();
+    private final Map<String, LoggedProblem> members = new HashMap<>();
+    private final LoggedProblem refusals = new LoggedProblem(LOG,
             "requests are being rejected with status 429: see the responses for the reason",
             "requests are no longer being rejected");
-    private final Incident leaderless = new Incident(LOG, "the cluster has no leader: requests are delayed or fail",
+    private final LoggedProblem leaderless = new LoggedProblem(LOG, "the cluster has no leader: requests are delayed or fail",
             "the cluster has a leader again");
-    private final Incident crowd = new Incident(LOG,
+    private final LoggedProblem crowd = new LoggedProblem(LOG,
             "connection limit reached: closing idle connections to accept new ones; check ulimit -n",
             "the number of connections is below the limit again");
     private long refusedBefore;
@@ -105,7 +105,7 @@ public final class Watch implements AutoCloseable {
                     "a participant is unreachable: its calls are deferred",
                     "a participant is reachable again, or has no more pending calls", nowNanos);
         }
-        boolean hasReason = bounds.values().stream().anyMatch(Incident::isOn);
+        boolean hasReason = bounds.values().stream().anyMatch(LoggedProblem::isOn);
         refusals.seen(refused > refusedBefore && !hasReason, nowNanos, refused, Map.of());
         refusedBefore = refused;
     }
@@ -140,17 +140,17 @@ public final class Watch implements AutoCloseable {
                 Map.of("value", value, "limit", limit));
     }
 
-    private Incident bound(String reason) {
-        return bounds.computeIfAbsent(reason, key -> new Incident(LOG, "this node rejects new transactions: " + key,
+    private LoggedProblem bound(String reason) {
+        return bounds.computeIfAbsent(reason, key -> new LoggedProblem(LOG, "this node rejects new transactions: " + key,
                 "this node accepts new transactions again; resolved: " + key));
     }
 
     /** Keeps an incident for each name with a present or recent problem. */
-    private static void each(Map<String, Incident> known, String field, Set<String> wrong, String begins, String ends,
+    private static void each(Map<String, LoggedProblem> known, String field, Set<String> wrong, String begins, String ends,
             long nowNanos) {
         for (String name : wrong) {
             if (known.size() < MAX_NAMED) {
-                known.computeIfAbsent(name, key -> new Incident(LOG, begins, ends));
+                known.computeIfAbsent(name, key -> new LoggedProblem(LOG, begins, ends));
             }
         }
         known.entrySet().removeIf(entry -> {

@@ -134,8 +134,7 @@ public final class Search {
                     nextCursor = i == 0 ? startCursor : page.scan().cursors().get(i);
                 }
             } else {
-                TargetFilter.completions(filter.target(), transaction)
-                        .limit(TargetFilter.MAX_SUGGESTIONS - suggestedTargets.size()).forEach(suggestedTargets::add);
+                filter.calls().suggestTargets(transaction, suggestedTargets);
             }
         }
     }

@@ -1,9 +1,7 @@
 package io.holdfast.admin.search;
 
-import io.holdfast.admin.diagnosis.OwedCall;
 import io.holdfast.admin.notice.Notice;
 import io.holdfast.admin.notice.Notices;
-import io.holdfast.admin.overview.CauseKey;
 import io.holdfast.api.State;
 import io.holdfast.api.TransactionKind;
 import io.holdfast.core.Attributes;
@@ -27,38 +25,29 @@ import org.jspecify.annotations.Nullable;
 /**
  * The conditions of a search that are too expensive for the engine's threads. An empty value matches all.
  *
- * @param target        a participant to which a call is pending
- * @param errorContains part of the last error of an unfinished transaction
- * @param text          part of the gid, the business key, a label, a reason or an error, in any case; or a trace ID
- * @param parent        the gid of the enclosing transaction
- * @param cause         the id of a cause in the overview
- * @param participant   a participant of any branch or callback, in any state
- * @param incident      whether it records an incident of Seata's clients
+ * @param text        part of the gid, the business key, a label, a reason or an error, in any case; or a trace ID
+ * @param parent      the gid of the enclosing transaction
+ * @param participant a participant of any branch or callback, in any state
+ * @param incident    whether it records an incident of Seata's clients
  */
-public record SearchFilter(List<Label> labels, String target, String errorContains, String text, String traceId,
-        String parent, String cause, String participant, @Nullable Boolean incident,
+public record SearchFilter(List<Label> labels, CallFilter calls, String text, String traceId,
+        String parent, String participant, @Nullable Boolean incident,
         @Nullable Boolean heldAfterRestore) {
 
-    private static final SearchFilter NONE = new SearchFilter(List.of(), "", "", "", "", "", "", "", null, null);
-    private static final int MAX_CHARS = 256;
+    private static final SearchFilter NONE = new SearchFilter(List.of(), CallFilter.NONE, "", "", "", "", null, null);
     private static final int MAX_LABELS = 32;
     /** Where the trace ID starts in a traceparent. */
     private static final int TRACE_ID_OFFSET = 3;
 
     public SearchFilter {
         Bounds.number("the number of labels", labels.size(), 0, MAX_LABELS);
-        Bounds.text("target", target, 0, MAX_CHARS);
-        Bounds.text("errorContains", errorContains, 0, MAX_CHARS);
-        Bounds.text("text", text, 0, MAX_CHARS);
+        Bounds.text("text", text, 0, CallFilter.MAX_CHARS);
         Bounds.text("parent", parent, 0, Bounds.MAX_GID_CHARS);
         if (!traceId.isEmpty() && !traceId.matches("\\p{XDigit}{32}")) {
             throw ApiProblem.field("trace", ApiProblem.shown(traceId), "a trace ID of 32 hexadecimal digits");
         }
-        CauseKey.checkId("cause", cause);
-        Bounds.text("participant", participant, 0, MAX_CHARS);
-        participant = participant.isEmpty() ? participant : TargetFilter.normalize("participant", participant);
+        participant = TargetFilter.normalize("participant", participant);
         labels = List.copyOf(labels);
-        target = target.isEmpty() ? target : TargetFilter.normalize("target", target);
         traceId = traceId.toLowerCase(Locale.ROOT);
     }
 
@@ -68,7 +57,7 @@ public record SearchFilter(List<Label> labels, String target, String errorContai
 
     /** Whether no finished transaction can match. */
     boolean requiresUnfinished() {
-        return !target.isEmpty() || !errorContains.isEmpty() || !cause.isEmpty();
+        return !calls.isEmpty();
     }
 
     /** Explains which transactions this search cannot find. */
@@ -78,10 +67,10 @@ public record SearchFilter(List<Label> labels, String target, String errorContai
                 requiresUnfinished()
                         && (query.states().isEmpty() || query.states().stream().anyMatch(State::isFinished)),
                 Notice.Type.ONLY_UNFINISHED);
-        if (cause.isEmpty()) {
+        if (calls.cause().isEmpty()) {
             suggestedTargets.forEach(suggestion -> notices.add(Notice.Type.INCOMPLETE_TARGET, suggestion));
         }
-        FilterLimits.describe(target.isEmpty() ? participant : target, errorContains, cause, foundNothing, notices);
+        calls.describeLimits(!participant.isEmpty(), foundNothing, notices);
         notices.addIf(!text.isEmpty(), Notice.Type.ERRORS_NOT_RETAINED);
         notices.addIf(foundNothing && !text.isEmpty(), Notice.Type.TEXT_SPELLING);
         notices.addIf(foundNothing && !(labels.isEmpty() && parent.isEmpty() && query.businessKey().isEmpty()
@@ -98,19 +87,17 @@ public record SearchFilter(List<Label> labels, String target, String errorContai
                         && (TargetFilter.matches(participant, url) || TargetFilter.isIncomplete(participant, url)));
     }
 
-    boolean matches(Transaction transaction, List<PendingCall> calls) {
+    boolean matches(Transaction transaction, List<PendingCall> pending) {
         Attributes attributes = transaction.terms().attributes();
         return !(requiresUnfinished() && transaction.state().isFinished())
                 && attributes.labels().containsAll(labels)
                 && (traceId.isEmpty() || attributes.traceparent().startsWith(traceId, TRACE_ID_OFFSET))
                 && (parent.isEmpty() || parent.equals(parentOf(transaction)))
-                && (target.isEmpty() || OwedCall.urls(transaction).anyMatch(url -> TargetFilter.matches(target, url)))
-                && (errorContains.isEmpty() || OwedCall.hasError(transaction, calls, errorContains))
                 && (participant.isEmpty() || involvesParticipant(transaction))
                 && (heldAfterRestore == null || heldAfterRestore == transaction.isHeld())
                 && (incident == null || incident == Incident.of(transaction).isPresent())
-                && CauseKey.matches(cause, transaction, calls)
-                && (text.isEmpty() || hasText(transaction, calls));
+                && calls.matches(transaction, pending)
+                && (text.isEmpty() || hasText(transaction, pending));
     }
 
     private static String parentOf(Transaction transaction) {
@@ -118,7 +105,7 @@ public record SearchFilter(List<Label> labels, String target, String errorContai
         return parent.equals(transaction.gid()) ? "" : parent;
     }
 
-    private boolean hasText(Transaction transaction, List<PendingCall> calls) {
+    private boolean hasText(Transaction transaction, List<PendingCall> pending) {
         String part = text.toLowerCase(Locale.ROOT);
         Attributes attributes = transaction.terms().attributes();
         boolean found = contains(transaction.gid(), part) || contains(attributes.businessKey(), part)
@@ -132,7 +119,7 @@ public record SearchFilter(List<Label> labels, String target, String errorContai
         for (Branch branch : transaction.branches()) {
             found = found || contains(branch.lastError(), part);
         }
-        for (PendingCall call : calls) {
+        for (PendingCall call : pending) {
             found = found || contains(call.lastError(), part);
         }
         return found;

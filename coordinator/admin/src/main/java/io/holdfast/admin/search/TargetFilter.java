@@ -1,22 +1,18 @@
 package io.holdfast.admin.search;
 
-import io.holdfast.admin.diagnosis.OwedCall;
 import io.holdfast.api.internal.BranchAddress;
 import io.holdfast.api.internal.ServiceAddress;
-import io.holdfast.core.Transaction;
 import io.holdfast.engine.dispatch.Address;
 import io.holdfast.engine.operations.ApiProblem;
+import io.holdfast.engine.operations.Bounds;
 import io.holdfast.engine.operations.ParsedUrl;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /** The syntax and matching rules of the {@code target} in a search or batch filter. */
-public final class TargetFilter {
+final class TargetFilter {
 
-    /** Keeps a message short. */
-    public static final int MAX_SUGGESTIONS = 5;
     /** The address of a resource of Seata's clients. */
     private static final Pattern RESOURCE = Pattern.compile("seata:[a-z]+\\.[a-z0-9_.-]+");
 
@@ -24,9 +20,10 @@ public final class TargetFilter {
     }
 
     /** Returns the target in the lower-case form that the other methods expect, or throws {@link ApiProblem}. */
-    public static String normalize(String field, String text) {
+    static String normalize(String field, String text) {
+        Bounds.text(field, text, 0, CallFilter.MAX_CHARS);
         String target = text.toLowerCase(Locale.ROOT);
-        if (ServiceAddress.isTarget(target) || RESOURCE.matcher(target).matches()) {
+        if (target.isEmpty() || ServiceAddress.isTarget(target) || RESOURCE.matcher(target).matches()) {
             return target;
         }
         boolean isAddress = BranchAddress.tryParse(target) != null || tryParse("http://" + target).isPresent();
@@ -38,7 +35,7 @@ public final class TargetFilter {
     }
 
     /** The target may name a default port that the URL omits. */
-    public static boolean matches(String target, String url) {
+    static boolean matches(String target, String url) {
         String authority = Address.authority(url);
         return target.equals(authority) || (target.startsWith(authority + ":")
                 && tryParse(url).filter(parsed -> target.equals(authority + ":" + parsed.port())).isPresent());
@@ -51,13 +48,6 @@ public final class TargetFilter {
         return branch == null
                 ? authority.startsWith(target + ":") || authority.equals("service:" + target)
                 : authority.startsWith(target + "@") || branch.name().equals(target);
-    }
-
-    /** The targets of pending calls that this target names only in part. */
-    public static Stream<String> completions(String target, Transaction transaction) {
-        return target.isEmpty()
-                ? Stream.empty()
-                : OwedCall.urls(transaction).filter(url -> isIncomplete(target, url)).map(Address::authority);
     }
 
     private static Optional<ParsedUrl> tryParse(String url) {

@@ -32,11 +32,9 @@ final class GrpcErrors {
 
     /** The server is still reading its log and cannot answer. */
     static StatusException starting() {
-        Metadata metadata = new Metadata();
-        metadata.put(CODE, "starting");
         return new StatusException(
                 Status.UNAVAILABLE.withDescription("the server is starting and still replaying its log; retry later"),
-                metadata);
+                metadata("starting", null, null));
     }
 
     /** The server stops before a client's stream has ended. */

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.holdfast.admin.command.BatchCommand;
 import io.holdfast.admin.json.ApiJson;
+import io.holdfast.admin.search.CallFilter;
 import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Mode;
 import io.holdfast.core.Attributes.Header;
@@ -139,9 +140,9 @@ final class ProtoRequests {
                         ProtoEnum.MODE.optional(filter.getModeValue()), time("filter.fromUnixMillis", filter.getFromUnixMillis()),
                         time("filter.toUnixMillis", filter.getToUnixMillis()),
                         filter.hasNeedsAttention() ? filter.getNeedsAttention() : null,
-                        filter.hasPaused() ? filter.getPaused() : null, filter.getErrorContains(), filter.getTarget(),
-                        ProtoEnum.KIND.optional(filter.getKindValue()), type(filter.getType()), "", null,
-                        null),
+                        filter.hasPaused() ? filter.getPaused() : null,
+                        CallFilter.parse("filter.", filter.getTarget(), filter.getErrorContains(), ""),
+                        ProtoEnum.KIND.optional(filter.getKindValue()), type(filter.getType()), null, null),
                 from.getDryRun(), from.hasConfirmCount() ? from.getConfirmCount() : null, from.getCursor());
     }
 

@@ -1,7 +1,7 @@
 package io.holdfast.ingress.http;
 
-import com.linecorp.armeria.common.HttpStatus;
 import com.linecorp.armeria.server.HttpService;
+import io.holdfast.admin.health.RejectionHistory;
 import io.holdfast.runtime.process.StandardStreams;
 import io.holdfast.runtime.process.Version;
 import io.micrometer.core.instrument.FunctionCounter;
@@ -15,7 +15,6 @@ import io.micrometer.core.instrument.binder.system.UptimeMetrics;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.time.Duration;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -31,7 +30,6 @@ public final class ServerMetrics implements AutoCloseable {
     private static final Duration[] LATENCY_BOUNDS = {Duration.ofMillis(1), Duration.ofMillis(5), Duration.ofMillis(20),
             Duration.ofMillis(100), Duration.ofMillis(500), Duration.ofSeconds(3), Duration.ofSeconds(30)};
 
-    private static final String GRPC_REFUSAL = "RESOURCE_EXHAUSTED";
 
     private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     private final ConcurrentHashMap<Served, Timer> timers = new ConcurrentHashMap<>();
@@ -76,7 +74,10 @@ public final class ServerMetrics implements AutoCloseable {
 
     /** Counts and times a request that was answered. */
     void served(String endpoint, int status, long nanos) {
-        timer(new Served(endpoint, status)).record(nanos, TimeUnit.NANOSECONDS);
+        timers.computeIfAbsent(new Served(endpoint, status), _ -> Timer.builder("holdfast.http.request")
+                .description("Requests by endpoint and status").tag("endpoint", endpoint)
+                .tag("status", Integer.toString(status)).serviceLevelObjectives(LATENCY_BOUNDS).register(registry))
+                .record(nanos, TimeUnit.NANOSECONDS);
     }
 
     /** Counts and times a gRPC call, whose status differs from that of HTTP. */
@@ -89,21 +90,7 @@ public final class ServerMetrics implements AutoCloseable {
 
     /** Requests refused since the start because a limit was reached. */
     public long refused() {
-        long refused = 0;
-        for (Map.Entry<Served, Timer> one : timers.entrySet()) {
-            refused += one.getKey().status() == HttpStatus.TOO_MANY_REQUESTS.code() ? one.getValue().count() : 0;
-        }
-        for (Map.Entry<Called, Timer> one : grpcTimers.entrySet()) {
-            refused += one.getKey().status().equals(GRPC_REFUSAL) ? one.getValue().count() : 0;
-        }
-        return refused;
-    }
-
-    private Timer timer(Served served) {
-        return timers.computeIfAbsent(served, key -> Timer.builder("holdfast.http.request")
-                .description("Requests by endpoint and status").tag("endpoint", key.endpoint())
-                .tag("status", Integer.toString(key.status())).serviceLevelObjectives(LATENCY_BOUNDS)
-                .register(registry));
+        return RejectionHistory.rejectedRequests(registry);
     }
 
     /** All metrics in the text format of Prometheus. */

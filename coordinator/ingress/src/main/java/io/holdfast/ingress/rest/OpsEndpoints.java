@@ -7,12 +7,12 @@ import com.linecorp.armeria.common.MediaType;
 import com.linecorp.armeria.server.HttpService;
 import com.linecorp.armeria.server.Route;
 import com.linecorp.armeria.server.ServerBuilder;
+import io.holdfast.admin.json.ApiJson;
 import io.holdfast.ingress.http.ServerMetrics;
 import io.holdfast.protocol.Answers;
 import io.holdfast.runtime.Lifecycle;
 import io.holdfast.runtime.Lifecycle.Phase;
 import io.holdfast.runtime.Readiness;
-import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 
 /** Health, metrics and ping. */
@@ -48,15 +48,14 @@ public final class OpsEndpoints {
     }
 
     private void get(ServerBuilder server, String path, String name, HttpService service) {
-        server.service(Route.builder().path(path).methods(HttpMethod.GET,
-                HttpMethod.HEAD).build(), metrics.measured(name, service));
+        server.route().path(path).methods(HttpMethod.GET, HttpMethod.HEAD).build(metrics.measured(name, service));
     }
 
     private HttpResponse ready() {
         return HttpResponse.of(lifecycle.serves().thenApply(readiness -> {
             Phase phase = lifecycle.phase();
             boolean isReady = phase == Phase.READY && readiness == Readiness.READY;
-            String status = (phase == Phase.READY ? readiness.name() : phase.name()).toLowerCase(Locale.ROOT);
+            String status = ApiJson.name(phase == Phase.READY ? readiness : phase);
             return Answers.response(isReady ? HttpStatus.OK : HttpStatus.SERVICE_UNAVAILABLE,
                     Answers.object().put("status", status));
         }));

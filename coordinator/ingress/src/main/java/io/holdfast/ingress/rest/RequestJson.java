@@ -3,6 +3,7 @@ package io.holdfast.ingress.rest;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.linecorp.armeria.common.RequestHeaders;
 import io.holdfast.admin.command.BatchCommand;
+import io.holdfast.admin.search.CallFilter;
 import io.holdfast.api.Decision;
 import io.holdfast.api.Mode;
 import io.holdfast.api.State;
@@ -210,9 +211,10 @@ final class RequestJson {
                 .map(state -> Constants.parse("filter.states", state, State.class)).toList();
         return new BatchCommand.Filter(states, filter.oneOf("mode", Mode.class),
                 Times.parse("filter.from", filter.text("from")), Times.parse("filter.to", filter.text("to")),
-                filter.flag("needsAttention"), filter.flag("paused"), filter.text("errorContains"),
-                filter.text("target"), filter.oneOf("kind", TransactionKind.class),
-                filter.oneOf("type", TransactionType.class), filter.text("cause"),
+                filter.flag("needsAttention"), filter.flag("paused"),
+                CallFilter.parse("filter.", filter.text("target"), filter.text("errorContains"), filter.text("cause")),
+                filter.oneOf("kind", TransactionKind.class),
+                filter.oneOf("type", TransactionType.class),
                 filter.flag("heldAfterRestore"), filter.flag("incident"));
     }
 

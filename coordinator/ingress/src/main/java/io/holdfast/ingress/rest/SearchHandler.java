@@ -2,6 +2,7 @@ package io.holdfast.ingress.rest;
 
 import com.linecorp.armeria.common.AggregatedHttpResponse;
 import io.holdfast.admin.TimeBudget;
+import io.holdfast.admin.search.CallFilter;
 import io.holdfast.admin.search.Search;
 import io.holdfast.admin.search.SearchFilter;
 import io.holdfast.api.Mode;
@@ -42,8 +43,9 @@ final class SearchHandler {
                 fields.oneOf("order", Order.class) == Order.NEWEST, fields.oneOf("kind", TransactionKind.class),
                 fields.oneOf("type", TransactionType.class), fields.tenantPrefix(request.caller()));
         SearchFilter filter = new SearchFilter(fields.texts("label").stream().map(SearchHandler::label).toList(),
-                fields.text("target"), fields.text("errorContains"), fields.text("text"), fields.text("trace"),
-                fields.text("parent"), fields.text("cause"), fields.text("participant"), fields.flag("incident"),
+                CallFilter.parse("", fields.text("target"), fields.text("errorContains"), fields.text("cause")),
+                fields.text("text"), fields.text("trace"),
+                fields.text("parent"), fields.text("participant"), fields.flag("incident"),
                 fields.flag("heldAfterRestore"));
         boolean countsTotal = Boolean.TRUE.equals(fields.flag("total"));
         return new Search(request.coordinator(), query, filter, countsTotal, request.readers(), TimeBudget.ofRequest())

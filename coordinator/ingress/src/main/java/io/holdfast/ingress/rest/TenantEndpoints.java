@@ -78,10 +78,7 @@ public final class TenantEndpoints {
 
     private static ObjectNode rule(RuleUsage usage, @Nullable String callerTenant) {
         FlowRule rule = usage.rule();
-        ObjectNode json = Answers.object().put("name", rule.name()).put("resource", rule.resource())
-                .put("limitApp", rule.limitApp()).put("grade", rule.grade().name()).put("count", rule.count())
-                .put("controlBehavior", rule.controlBehavior().name()).put("warmUpPeriodSec", rule.warmUpPeriodSec())
-                .put("maxQueueingTimeMs", rule.maxQueueingTimeMs());
+        ObjectNode json = Answers.object().put("name", rule.name()).setAll(Answers.JSON.<ObjectNode>valueToTree(rule));
         List<RuleUsage.Scope> visible = usage.scopes().stream()
                 .filter(scope -> callerTenant == null || callerTenant.equals(scope.tenant())).sorted(BUSIEST_FIRST)
                 .toList();

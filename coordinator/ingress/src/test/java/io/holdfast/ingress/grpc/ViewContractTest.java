@@ -17,6 +17,15 @@ import io.holdfast.api.Decision;
 import io.holdfast.api.Mode;
 import io.holdfast.api.State;
 import io.holdfast.api.TransactionKind;
+import io.holdfast.core.Attributes;
+import io.holdfast.core.Attributes.Header;
+import io.holdfast.core.Attributes.Label;
+import io.holdfast.core.Branch.Progress;
+import io.holdfast.core.CallPolicy;
+import io.holdfast.core.SagaOrder;
+import io.holdfast.core.Transaction;
+import io.holdfast.core.TransactionSpec;
+import io.holdfast.engine.Coordinator.TransactionView;
 import io.holdfast.ingress.rest.RestEndpoints;
 import io.holdfast.ingress.view.AuditView;
 import io.holdfast.ingress.view.BatchView;
@@ -28,6 +37,7 @@ import io.holdfast.ingress.view.StatusView;
 import io.holdfast.protocol.Answers;
 import io.holdfast.rpc.v1.OperateAllReply;
 import io.holdfast.rpc.v1.TransactionStatus;
+import io.holdfast.testkit.server.Transactions;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.invoke.MethodType;
@@ -88,6 +98,24 @@ class ViewContractTest {
 
         assertThat(status).isEqualTo(mapping.copy(view, TransactionStatus.newBuilder()).build());
         assertThat(status.getAllFields()).containsOnlyKeys(mapping.fields().toList());
+    }
+
+    @Test
+    void timesMapsAndConstantsAreConverted() {
+        TransactionSpec spec = new TransactionSpec("g1", Mode.TCC, 7, 1_800_000_000_000L, 60_000, 70_000,
+                CallPolicy.NATIVE, new SagaOrder(false, List.of()), new Attributes("native-grpc", "", "", "",
+                        List.of(new Header("X-Token", "secret")), false, List.of(new Label("team", "blue"))));
+        Transaction transaction = Transactions.with(spec, State.CONFIRMING, "",
+                Transactions.branch("01", Progress.OWED, Progress.IDLE));
+
+        var details = ProtoViews.details(new TransactionView(transaction, List.of(), List.of(), 0));
+
+        assertThat(details.getSummary().getCreatedUnixMillis()).isEqualTo(1_800_000_000_000L);
+        assertThat(details.getSummary().getLabelsMap()).isEqualTo(Map.of("team", "blue"));
+        assertThat(details.getSummary().getTypesList()).containsExactly("tcc");
+        assertThat(details.getHeadersMap()).isEqualTo(Map.of("X-Token", "(hidden)"));
+        assertThat(details.getBranches(0).getForward().getProgress().name()).isEqualTo("PROGRESS_OWED");
+        assertThat(details.hasDeadlineInMillis()).isFalse();
     }
 
     @Test

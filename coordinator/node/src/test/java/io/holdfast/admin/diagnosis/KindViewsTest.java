@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import io.holdfast.admin.command.BatchCommand;
+import io.holdfast.admin.search.CallFilter;
 import io.holdfast.api.Mode;
 import io.holdfast.api.State;
 import io.holdfast.api.TransactionKind;
@@ -144,8 +145,8 @@ class KindViewsTest {
 
     @Test
     void targetFilterMatchesACallbackUntilTheDecision() {
-        BatchCommand.Filter filter = new BatchCommand.Filter(List.of(), null, 0, 0, null, null, "", "127.0.0.1:1", null,
-                null, "", null, null);
+        BatchCommand.Filter filter = new BatchCommand.Filter(List.of(), null, 0, 0, null, null,
+                new CallFilter("127.0.0.1:1", "", ""), null, null, null, null);
 
         assertThat(filter.matches(ofKind(MESSAGE, State.TRYING, idle("01")), List.of())).isTrue();
         assertThat(filter.matches(ofKind(MESSAGE, State.CONFIRMING, pending("01")), List.of())).isFalse();

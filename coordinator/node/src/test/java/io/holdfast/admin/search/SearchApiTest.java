@@ -119,7 +119,7 @@ class SearchApiTest {
         assertThat(many.path("total").asInt()).isBetween(1_000, FINISHED);
 
         Search.Result result = new Search(engine.coordinator(), new ListQuery(List.of(), null, "", 0, 0, "", 5),
-                new SearchFilter(List.of(), "", "", "absent", "", "", "", "", null, null), false, Runnable::run,
+                new SearchFilter(List.of(), CallFilter.NONE, "absent", "", "", "", null, null), false, Runnable::run,
                 new TimeBudget(Duration.ZERO)).run().join();
         assertThat(result.complete()).isFalse();
         assertThat(result.nextCursor()).isNotEmpty();

@@ -9,7 +9,7 @@ import org.slf4j.spi.LoggingEventBuilder;
  * A problem that lasts for a while, as reported in the log: a line at its beginning, a reminder now and then, and a line with its duration
  * at the end. Owned by one thread.
  */
-final class Incident {
+final class LoggedProblem {
 
     /** A problem that returns within this time is the same incident. */
     static final long QUIET_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -29,7 +29,7 @@ final class Incident {
      * @param begins message at the beginning
      * @param ends   message at the end
      */
-    Incident(Logger log, String begins, String ends) {
+    LoggedProblem(Logger log, String begins, String ends) {
         this.log = log;
         this.begins = begins;
         this.ends = ends;
