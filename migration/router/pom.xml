@@ -17,15 +17,6 @@
     <dependency><groupId>jakarta.servlet</groupId><artifactId>jakarta.servlet-api</artifactId><version>6.0.0</version><scope>provided</scope></dependency>
     <dependency><groupId>io.opentelemetry</groupId><artifactId>opentelemetry-api</artifactId><version>1.55.0</version><scope>provided</scope></dependency>
   </dependencies>
-  <build>
-    <plugins>
-      <plugin>
-        <!-- The router's implementation types are deprecated for applications, not for this module. -->
-        <groupId>org.apache.maven.plugins</groupId><artifactId>maven-compiler-plugin</artifactId>
-        <configuration><compilerArgs combine.children="append"><arg>-Xlint:-deprecation</arg></compilerArgs></configuration>
-      </plugin>
-    </plugins>
-  </build>
   <profiles>
     <profile>
       <!-- Off in -Dlibraries, which installs this module without those that its tests need. -->

@@ -1,12 +1,12 @@
 package io.holdfast.move;
 
 import io.holdfast.move.data.OpenRow;
-import io.holdfast.move.dtm.DtmTransaction;
-import io.holdfast.move.json.Responses;
+import io.holdfast.move.dtm.MigrationApi;
 import io.holdfast.move.settings.UpstreamSettings;
 import io.holdfast.router.engine.EngineException;
-import io.holdfast.router.engine.Http;
-import io.holdfast.router.journal.JournalId;
+import io.holdfast.router.internal.dtm.DtmTransaction;
+import io.holdfast.router.internal.dtm.Http;
+import io.holdfast.router.internal.journal.JournalId;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -69,7 +69,7 @@ record Backlog(String upstream, List<Entry> entries) {
         String cursor = "";
         do {
             Http.Answer response = http.get(LIST + (cursor.isEmpty() ? "" : "&cursor=" + Http.encoded(cursor)));
-            Page page = Responses.read(http, response, Page.class);
+            Page page = new MigrationApi(http).read(response, Page.class);
             entries.addAll(ofService(context, page, response.atMillis()));
             cursor = page.nextCursor();
         } while (!cursor.isEmpty());

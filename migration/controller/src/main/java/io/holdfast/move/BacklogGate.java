@@ -1,14 +1,13 @@
 package io.holdfast.move;
 
 import io.holdfast.move.data.Side;
-import io.holdfast.move.dtm.DtmClient;
-import io.holdfast.move.dtm.DtmTransaction;
 import io.holdfast.move.gate.GateRules;
 import io.holdfast.move.gate.Verdict;
 import io.holdfast.move.gate.Verdict.Level;
 import io.holdfast.move.settings.Settings;
 import io.holdfast.move.settings.UpstreamSettings;
 import io.holdfast.router.engine.EngineException;
+import io.holdfast.router.internal.dtm.DtmClient;
 import java.util.List;
 
 /** Collects the evidence for the gate that detects a {@link Backlog}. */
@@ -53,7 +52,7 @@ record BacklogGate(Context context, Settings.Gates gates) {
         long unfinished = 0;
         try {
             for (String gid : gids) {
-                if (DtmTransaction.OPEN_STATUSES.contains(old.query(gid).transaction().status())) {
+                if (old.query(gid).transaction().isOpen()) {
                     unfinished++;
                 }
             }

@@ -4,8 +4,8 @@ import io.holdfast.move.data.Completion;
 import io.holdfast.move.settings.Settings;
 import io.holdfast.move.settings.Step;
 import io.holdfast.move.settings.UpstreamSettings;
-import io.holdfast.router.internal.Change;
-import io.holdfast.router.journal.RulesRow;
+import io.holdfast.router.internal.journal.Change;
+import io.holdfast.router.internal.journal.RulesRow;
 import io.holdfast.router.rules.Rule;
 import io.holdfast.router.rules.Rules;
 import io.holdfast.router.rules.Share;
@@ -74,7 +74,7 @@ final class Changes {
     static long back(Context context, String by, String reason) {
         for (int i = 1; i < TRIES; i++) {
             long newest = context.rules().latest().revision();
-            if (context.revisions().enter(newest, Change.override(BACK, by, reason))) {
+            if (context.rules().enter(newest, Change.override(BACK, by, reason))) {
                 return newest + 1;
             }
         }
@@ -95,7 +95,7 @@ final class Changes {
 
     /** @throws MoveException if there is a newer revision */
     static long enter(Context context, long after, Change change) {
-        if (!context.revisions().enter(after, change)) {
+        if (!context.rules().enter(after, change)) {
             throw new MoveException("the rules were changed concurrently, so this change was not applied. Check "
                     + "holdfast migrate status and retry");
         }

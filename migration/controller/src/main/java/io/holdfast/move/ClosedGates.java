@@ -1,8 +1,8 @@
 package io.holdfast.move;
 
 import io.holdfast.move.settings.Step;
-import io.holdfast.router.internal.Origin;
-import io.holdfast.router.internal.Revision;
+import io.holdfast.router.internal.journal.Origin;
+import io.holdfast.router.internal.journal.Revision;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -18,7 +18,7 @@ record ClosedGates(Context context) {
      */
     Optional<String> unrecorded(@Nullable Situation judged) {
         long seenAt = context.evidence().now() - context.evidence().guard().agoMillis();
-        return context.evidence().revisions().stream().takeWhile(row -> row.origin() != Origin.GATE_REPORT)
+        return context.rules().revisions().stream().takeWhile(row -> row.origin() != Origin.GATE_REPORT)
                 .filter(row -> row.origin() == Origin.IMPORT)
                 .filter(row -> judged == null ? row.changedAtMillis() > seenAt : row.number() > judged.row().revision())
                 .flatMap(row -> report(row, judged).stream()).findFirst();
@@ -44,7 +44,7 @@ record ClosedGates(Context context) {
 
     /** Returns the report about the way to the current rules, which lasts until an operator or the controller changes them. */
     Optional<String> current() {
-        return context.evidence().revisions().stream()
+        return context.rules().revisions().stream()
                 .takeWhile(row -> row.origin() != Origin.ADVANCE && row.origin() != Origin.OVERRIDE)
                 .filter(row -> row.origin() == Origin.GATE_REPORT).findFirst().map(Revision::reason)
                 .or(() -> context.evidence().guard().isAlive() ? Optional.empty() : unrecorded(null));

@@ -6,16 +6,15 @@ import io.holdfast.config.ConfigException;
 import io.holdfast.move.data.Completion;
 import io.holdfast.move.data.Evidence;
 import io.holdfast.move.data.Records;
-import io.holdfast.move.dtm.DtmClient;
 import io.holdfast.move.etcd.EtcdRules;
 import io.holdfast.move.settings.EngineAccess;
 import io.holdfast.move.settings.MoveFile;
 import io.holdfast.move.settings.Settings;
 import io.holdfast.move.settings.UpstreamSettings;
 import io.holdfast.router.internal.AvailabilityCheck;
-import io.holdfast.router.internal.Revisions;
-import io.holdfast.router.journal.Database;
-import io.holdfast.router.journal.RulesTable;
+import io.holdfast.router.internal.dtm.DtmClient;
+import io.holdfast.router.internal.journal.Database;
+import io.holdfast.router.internal.journal.RulesTable;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
@@ -35,7 +34,7 @@ final class Context implements AutoCloseable {
     private final List<EngineAccess> engines;
     private final HikariDataSource pool;
     private final Database database;
-    private final Revisions revisions;
+    private final RulesTable rules;
     private final EtcdRules etcd;
     private final History history = new History(this);
     private final AtomicBoolean isWarned = new AtomicBoolean();
@@ -69,13 +68,13 @@ final class Context implements AutoCloseable {
             pool.close();
             throw e;
         }
-        revisions = new Revisions(database, settings.service());
+        rules = new RulesTable(database, settings.service());
         etcd = new EtcdRules(settings, database, availability());
     }
 
     /** The settings that were entered with the rules, so that every guard uses the same; those of the file before that. */
     Settings stored() {
-        String stored = rules().settings();
+        String stored = rules().settings().orElse(null);
         if (stored == null) {
             return settings;
         }
@@ -91,7 +90,7 @@ final class Context implements AutoCloseable {
     }
 
     boolean isFinished() {
-        return Completion.read(evidence()).isPresent();
+        return Completion.read(database, settings.service()).isPresent();
     }
 
     History history() {
@@ -124,11 +123,7 @@ final class Context implements AutoCloseable {
     }
 
     RulesTable rules() {
-        return new RulesTable(database, settings.service());
-    }
-
-    Revisions revisions() {
-        return revisions;
+        return rules;
     }
 
     Evidence evidence() {
@@ -149,7 +144,7 @@ final class Context implements AutoCloseable {
     }
 
     DtmClient transactions(UpstreamSettings upstream) {
-        return new DtmClient(access(upstream).http(), upstream.flows());
+        return new DtmClient(access(upstream).http());
     }
 
     /** Single transactions of the old engine. */
@@ -159,7 +154,7 @@ final class Context implements AutoCloseable {
 
     /** Single transactions of the new engine: the journal knows all that belong to this service. */
     DtmClient freshTransactions() {
-        return new DtmClient(access(settings.fresh()).http(), List.of());
+        return new DtmClient(access(settings.fresh()).http());
     }
 
     @Override

@@ -1,7 +1,6 @@
 package io.holdfast.move;
 
 import io.holdfast.move.data.Evidence;
-import io.holdfast.move.dtm.DtmClient;
 import io.holdfast.move.gate.GateRules;
 import io.holdfast.move.gate.Verdict;
 import io.holdfast.move.report.Report;
@@ -10,6 +9,7 @@ import io.holdfast.move.settings.Settings;
 import io.holdfast.move.settings.Step;
 import io.holdfast.move.settings.UpstreamSettings;
 import io.holdfast.router.engine.EngineException;
+import io.holdfast.router.internal.dtm.DtmClient;
 import io.holdfast.router.rules.Share;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -33,7 +33,8 @@ import picocli.CommandLine.Option;
 @Command(name = "finish", description = "Verifies that the old engine is idle, copies its outcomes and writes a signed migration report.", mixinStandardHelpOptions = true)
 final class FinishCommand implements Callable<Integer> {
 
-    private static final int LOOKS = 3;
+    private static final int CHECKS = 3;
+    private static final Duration CHECK_INTERVAL = Duration.ofMinutes(1);
 
     record Blocked(List<String> missing) {}
 
@@ -54,9 +55,6 @@ final class FinishCommand implements Callable<Integer> {
     @Option(names = "--quiet", paramLabel = "TIME", defaultValue = "24h", description = "Required period without new transactions on the old engine (default: ${DEFAULT-VALUE}).")
     private String quiet = "24h";
 
-    @Option(names = "--look", paramLabel = "TIME", defaultValue = "1m", description = "Interval between the three checks for unfinished transactions (default: ${DEFAULT-VALUE}).")
-    private String look = "1m";
-
     @Option(names = "--moved", paramLabel = "FLOW", description = "Confirms that a flow which bypassed the router has been migrated or retired. Repeatable.")
     private List<String> moved = List.of();
 
@@ -64,7 +62,6 @@ final class FinishCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        Duration pause = Duration.ofMillis(options.millis("--look", look));
         Duration silence = Duration.ofMillis(options.millis("--quiet", quiet));
         PrivateKey signer = Signature.key(key);
         requireWritable();
@@ -75,7 +72,7 @@ final class FinishCommand implements Callable<Integer> {
                     .map(Backlog.Entry::gid).collect(Collectors.toSet());
             for (UpstreamSettings source : context.settings().sources()) {
                 try {
-                    requireIdle(context, source, pause, silence);
+                    requireIdle(context, source, silence);
                 } catch (EngineException e) {
                     missing.add("cannot query " + context.settings().describe(source) + ": " + e.getMessage());
                 } catch (MoveException e) {
@@ -86,7 +83,7 @@ final class FinishCommand implements Callable<Integer> {
             History.Present checked = context.history().read();
             missing.addAll(Subscriptions.differences(context));
             if (missing.isEmpty()) {
-                // The looks take minutes, in which anything can have begun.
+                // The checks take minutes, in which anything can have begun.
                 step(context);
                 journal(context);
             }
@@ -226,22 +223,25 @@ final class FinishCommand implements Callable<Integer> {
                 + ". Confirm each migrated or retired flow with --moved FLOW");
     }
 
-    /** Nothing unfinished in three looks, and nothing begun for long. */
-    private void requireIdle(Context context, UpstreamSettings source, Duration pause, Duration silence)
+    /** Checks repeatedly that nothing is unfinished and nothing has begun recently. */
+    private void requireIdle(Context context, UpstreamSettings source, Duration silence)
             throws EngineException, InterruptedException {
         String engine = context.settings().describe(source);
-        for (int i = 0; i < LOOKS; i++) {
+        for (int i = 0; i < CHECKS; i++) {
             if (i > 0) {
-                Thread.sleep(pause);
+                Thread.sleep(Math.min(CHECK_INTERVAL.toMillis(), silence.toMillis()));
             }
             int left = context.transactions(source).unfinished().size();
             if (left > 0) {
                 missing.add(engine + " has " + left + " unfinished transactions: holdfast migrate takeover");
                 return;
             }
+            Set<String> flows = new LastBegun(context.transactions(source)).flowsWithin(silence);
+            if (!flows.isEmpty()) {
+                missing.add("these flows started transactions on " + engine + " in the last " + quiet + ": "
+                        + String.join("; ", flows));
+                return;
+            }
         }
-        Set<String> flows = new LastBegun(context.transactions(source)).flowsWithin(silence);
-        require(flows.isEmpty(), "these flows started transactions on " + engine + " in the last " + quiet + ": "
-                + String.join("; ", flows));
     }
 }

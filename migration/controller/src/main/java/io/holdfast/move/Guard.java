@@ -11,7 +11,7 @@ import io.holdfast.move.gate.Verdict.Level;
 import io.holdfast.move.settings.Settings;
 import io.holdfast.move.settings.Step;
 import io.holdfast.move.settings.UpstreamSettings;
-import io.holdfast.router.internal.Change;
+import io.holdfast.router.internal.journal.Change;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.holdfast.move;
 
-import io.holdfast.move.dtm.DtmClient;
 import io.holdfast.move.dtm.GidExpiry;
 import io.holdfast.move.settings.TimeText;
 import io.holdfast.router.engine.EngineException;
+import io.holdfast.router.internal.dtm.DtmClient;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -1,7 +1,7 @@
 package io.holdfast.move;
 
 import io.holdfast.move.settings.Step;
-import io.holdfast.router.journal.RulesRow;
+import io.holdfast.router.internal.journal.RulesRow;
 import io.holdfast.router.rules.Rules;
 import io.holdfast.router.rules.RulesException;
 import io.holdfast.router.rules.Share;
@@ -79,7 +79,7 @@ final class History {
     }
 
     private List<Line> lines() {
-        return context.evidence().rows("select revision, coalesce(changed_at_millis, 0) from holdfast_rules"
+        return context.evidence().sql().rows("select revision, coalesce(changed_at_millis, 0) from holdfast_rules"
                 + " where service = ? order by revision desc limit " + MOST,
                 row -> new Line(row.getLong(1), row.getLong(2)), context.settings().service());
     }
@@ -127,7 +127,7 @@ final class History {
     }
 
     private String document(long revision) {
-        return String.join("", context.evidence().rows("select document from holdfast_rules where service = ?"
+        return String.join("", context.evidence().sql().rows("select document from holdfast_rules where service = ?"
                 + " and revision = ?", row -> row.getString(1), context.settings().service(), revision));
     }
 

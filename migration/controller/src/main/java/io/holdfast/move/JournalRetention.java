@@ -1,5 +1,6 @@
 package io.holdfast.move;
 
+import io.holdfast.move.dtm.MigrationApi;
 import io.holdfast.move.settings.UpstreamSettings;
 import io.holdfast.router.engine.EngineException;
 import java.time.Duration;
@@ -46,7 +47,7 @@ final class JournalRetention {
 
     private long retentionMillis(UpstreamSettings target) {
         try {
-            return context.transactions(target).recordOutcomes(List.of(), true).retentionMillis();
+            return new MigrationApi(context.transactions(target)).recordOutcomes(List.of(), true).retentionMillis();
         } catch (EngineException e) {
             LOG.warn("cannot read the retention period of {}, so the journal assumes at least {} days: {}",
                     target.name(),

@@ -1,9 +1,10 @@
 package io.holdfast.move;
 
 import io.holdfast.move.check.RecentTransactions;
-import io.holdfast.move.dtm.DtmClient;
-import io.holdfast.move.dtm.DtmTransaction;
+import io.holdfast.move.dtm.Flows;
 import io.holdfast.router.engine.EngineException;
+import io.holdfast.router.internal.dtm.DtmClient;
+import io.holdfast.router.internal.dtm.DtmTransaction;
 import java.time.Duration;
 import java.util.Set;
 import java.util.TreeSet;
@@ -37,7 +38,7 @@ final class LastBegun {
     }
 
     private String flow(String gid) throws EngineException {
-        String steps = String.join(" ", engine.query(gid).paths()).strip();
+        String steps = String.join(" ", Flows.steps(engine.query(gid))).strip();
         return steps.isEmpty() ? "transaction " + gid : steps;
     }
 

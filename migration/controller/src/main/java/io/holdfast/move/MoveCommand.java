@@ -8,7 +8,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /** Gathers the commands of a move. */
-@Command(name = "migrate", aliases = "move", description = "Gradually migrates live traffic from another transaction engine to Holdfast.", mixinStandardHelpOptions = true, synopsisSubcommandLabel = "COMMAND", subcommands = {
+@Command(name = "migrate", description = "Gradually migrates live traffic from another transaction engine to Holdfast.", mixinStandardHelpOptions = true, synopsisSubcommandLabel = "COMMAND", subcommands = {
         PlanCommand.class, StatusCommand.class, AdvanceCommand.class, RollbackCommand.class, RulesCommand.class,
         SettleCommand.class, GuardCommand.class, TakeoverCommand.class, FinishCommand.class, SwitchCommand.class})
 public final class MoveCommand implements Runnable {

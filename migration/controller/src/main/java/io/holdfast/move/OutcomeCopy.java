@@ -1,13 +1,14 @@
 package io.holdfast.move;
 
 import io.holdfast.move.check.RecentTransactions;
-import io.holdfast.move.dtm.DtmClient;
 import io.holdfast.move.dtm.DtmOutcome;
-import io.holdfast.move.dtm.DtmStore;
-import io.holdfast.move.dtm.DtmTransaction;
+import io.holdfast.move.dtm.MigrationApi;
 import io.holdfast.move.dtm.ShadowedGids;
 import io.holdfast.move.json.JsonCodec;
 import io.holdfast.router.engine.EngineException;
+import io.holdfast.router.internal.dtm.DtmClient;
+import io.holdfast.router.internal.dtm.DtmStore;
+import io.holdfast.router.internal.dtm.DtmTransaction;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -54,7 +55,7 @@ final class OutcomeCopy {
         long started = System.nanoTime();
 
         for (DtmClient target : targets) {
-            retentionMillis = Math.max(retentionMillis, target.recordOutcomes(List.of(), true).retentionMillis());
+            retentionMillis = Math.max(retentionMillis, new MigrationApi(target).recordOutcomes(List.of(), true).retentionMillis());
         }
         // A transaction of any age may have ended recently.
         copyWithin(Long.MAX_VALUE);
@@ -78,7 +79,7 @@ final class OutcomeCopy {
         long nowMillis = source.nowMillis();
         while (recent.hasNext()) {
             for (DtmTransaction one : recent.next()) {
-                if (DtmTransaction.OPEN_STATUSES.contains(one.status())) {
+                if (one.isOpen()) {
                     throw new MoveException("transaction " + one.gid() + " is unfinished on " + source.url()
                             + ". Let it finish and run the command again");
                 }
@@ -112,13 +113,13 @@ final class OutcomeCopy {
         Set<String> kept = new HashSet<>();
         if (targets.size() > 1) {
             for (DtmClient target : targets) {
-                kept.addAll(target.recordOutcomes(batch, true).kept());
+                kept.addAll(new MigrationApi(target).recordOutcomes(batch, true).kept());
             }
         }
         List<DtmOutcome> outcomes = batch.stream().filter(outcome -> !kept.contains(outcome.gid())).toList();
         long most = 0;
         for (DtmClient target : targets) {
-            DtmOutcome.Receipt receipt = target.recordOutcomes(outcomes, false);
+            DtmOutcome.Receipt receipt = new MigrationApi(target).recordOutcomes(outcomes, false);
             most = Math.max(most, receipt.copied());
             receipt.conflicts().stream().limit(MAX_CONFLICTS - conflicts.size()).forEach(conflicts::add);
         }

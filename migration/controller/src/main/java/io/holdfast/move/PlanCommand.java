@@ -1,7 +1,7 @@
 package io.holdfast.move;
 
-import io.holdfast.move.dtm.DtmSubscriber;
 import io.holdfast.move.dtm.GidExpiry;
+import io.holdfast.move.dtm.MigrationApi;
 import io.holdfast.move.plan.FlowFindings;
 import io.holdfast.move.plan.Services;
 import io.holdfast.move.plan.Survey;
@@ -13,6 +13,7 @@ import io.holdfast.move.settings.Step;
 import io.holdfast.move.settings.UpstreamSettings;
 import io.holdfast.move.topics.Topics;
 import io.holdfast.router.engine.EngineException;
+import io.holdfast.router.internal.dtm.DtmSubscriber;
 import io.holdfast.router.journal.JournalException;
 import io.holdfast.router.rules.Rule;
 import java.util.ArrayList;
@@ -228,7 +229,7 @@ final class PlanCommand implements Callable<Integer> {
             } else {
                 miss("equal subscribers of " + topic.text());
             }
-            context.freshTransactions().rejectedAddresses(topic.missing().stream().map(DtmSubscriber::url).toList())
+            new MigrationApi(context.freshTransactions()).rejectedAddresses(topic.missing().stream().map(DtmSubscriber::url).toList())
                     .values()
                     .forEach(reason -> miss("support for a subscriber of topic " + topic.topic() + ": " + reason));
         }

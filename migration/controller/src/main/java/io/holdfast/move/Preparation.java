@@ -1,9 +1,10 @@
 package io.holdfast.move;
 
-import io.holdfast.move.dtm.DtmClient;
 import io.holdfast.move.dtm.GidExpiry;
+import io.holdfast.move.dtm.MigrationApi;
 import io.holdfast.move.settings.UpstreamSettings;
 import io.holdfast.router.engine.EngineException;
+import io.holdfast.router.internal.dtm.DtmClient;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -43,7 +44,7 @@ final class Preparation {
     static void copyGidCase(DtmClient source, List<DtmClient> targets) throws EngineException {
         if (source.ignoresGidCase()) {
             for (DtmClient target : targets) {
-                target.ignoreGidCase();
+                new MigrationApi(target).ignoreGidCase();
             }
         }
     }
@@ -54,7 +55,7 @@ final class Preparation {
         List<GidExpiry> stored = new ArrayList<>();
         if (expiry.isPresent()) {
             for (DtmClient target : targets) {
-                stored.add(target.storeGidExpiry(sourceName, expiry.get()));
+                stored.add(new MigrationApi(target).storeGidExpiry(sourceName, expiry.get()));
             }
         }
         return stored.stream().min(Comparator.comparingLong(GidExpiry::seconds));

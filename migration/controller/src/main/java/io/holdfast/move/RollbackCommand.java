@@ -13,7 +13,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Routes traffic back, provided that the receiving engine is available. */
-@Command(name = "rollback", aliases = "back", description = "Immediately routes all new requests to the old engine, or returns to an earlier step.", mixinStandardHelpOptions = true)
+@Command(name = "rollback", description = "Immediately routes all new requests to the old engine, or returns to an earlier step.", mixinStandardHelpOptions = true)
 final class RollbackCommand implements Callable<Integer> {
 
     record RolledBack(boolean changed, long revision) {}

@@ -5,7 +5,7 @@ import io.holdfast.move.takeover.TakeoverJournal;
 import io.holdfast.router.engine.Engine;
 import io.holdfast.router.engine.EngineException;
 import io.holdfast.router.engine.Status;
-import io.holdfast.router.journal.JournalId;
+import io.holdfast.router.internal.journal.JournalId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;

@@ -4,15 +4,11 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.holdfast.move.data.OpenRow;
 import io.holdfast.move.etcd.EtcdStatus;
-import io.holdfast.router.journal.JournalException;
 import io.holdfast.router.rules.Choice;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
@@ -23,7 +19,6 @@ import picocli.CommandLine.Option;
 @Command(name = "status", description = "Shows the traffic on both engines, failing gates and the next step. Read-only.", mixinStandardHelpOptions = true)
 final class StatusCommand implements Callable<Integer> {
 
-    private static final long EVERY_NANOS = TimeUnit.SECONDS.toNanos(2);
     private static final int PROBLEMS = 50;
 
     record Status(@JsonUnwrapped StatusDocument migration,
@@ -33,15 +28,10 @@ final class StatusCommand implements Callable<Integer> {
             @JsonInclude(JsonInclude.Include.NON_EMPTY) String closedGates,
             @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> incompleteTakeovers) {}
 
-    record Unavailable(String problem) {}
-
     record Route(String key, String upstream, String why) {}
 
     @Mixin
     private final MoveOptions options = new MoveOptions();
-
-    @Option(names = "--follow", description = "Refreshes every two seconds.")
-    private boolean follows;
 
     @Option(names = "--key", paramLabel = "USER", description = "Shows which engine this routing key selects, and by which rule.")
     private @Nullable String key;
@@ -62,22 +52,7 @@ final class StatusCommand implements Callable<Integer> {
             if (user != null) {
                 return where(context, user);
             }
-            if (!follows) {
-                show(context);
-                return ExitCode.OK;
-            }
-            while (!Thread.interrupted()) {
-                try {
-                    show(context);
-                } catch (JournalException e) {
-                    // It may come back, and then this goes on.
-                    options.print(List.of("! " + e.getMessage()), new Unavailable(String.valueOf(e.getMessage())));
-                }
-                if (!options.isJson()) {
-                    options.print(List.of(" "), Map.of());
-                }
-                LockSupport.parkNanos(EVERY_NANOS);
-            }
+            show(context);
             return ExitCode.OK;
         }
     }

@@ -2,14 +2,14 @@ package io.holdfast.move;
 
 import io.holdfast.api.Mode;
 import io.holdfast.config.ConfigException;
-import io.holdfast.move.dtm.DtmClient;
-import io.holdfast.move.dtm.DtmStore;
-import io.holdfast.move.dtm.DtmTransaction;
 import io.holdfast.move.settings.EngineAccess;
 import io.holdfast.move.settings.TimeText;
 import io.holdfast.move.settings.UpstreamSettings;
 import io.holdfast.move.topics.Topics;
 import io.holdfast.router.engine.EngineException;
+import io.holdfast.router.internal.dtm.DtmClient;
+import io.holdfast.router.internal.dtm.DtmStore;
+import io.holdfast.router.internal.dtm.DtmTransaction;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -127,7 +127,7 @@ final class SwitchCommand implements Callable<Integer> {
         try {
             UpstreamSettings engine = new UpstreamSettings(option, UpstreamSettings.Kind.DTM, Mode.SAGA,
                     List.of(UpstreamSettings.baseUrl(address)), List.of(), ca, tokenEnv, List.of(), 0);
-            return new DtmClient(new EngineAccess(engine, System::getenv).http(), List.of());
+            return new DtmClient(new EngineAccess(engine, System::getenv).http());
         } catch (IllegalArgumentException | ConfigException e) {
             throw new ParameterException(spec.commandLine(), option + ": " + e.getMessage());
         }

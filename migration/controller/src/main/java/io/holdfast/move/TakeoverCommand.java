@@ -1,6 +1,5 @@
 package io.holdfast.move;
 
-import io.holdfast.move.dtm.DtmClient;
 import io.holdfast.move.settings.Settings;
 import io.holdfast.move.settings.UpstreamSettings;
 import io.holdfast.move.takeover.Takeover;
@@ -10,6 +9,7 @@ import io.holdfast.move.takeover.TakeoverCopies;
 import io.holdfast.move.takeover.TakeoverJournal;
 import io.holdfast.move.topics.Topics;
 import io.holdfast.router.engine.EngineException;
+import io.holdfast.router.internal.dtm.DtmClient;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -51,8 +51,7 @@ final class TakeoverCommand implements Callable<Integer> {
     @Option(names = "--from", paramLabel = "NAME", description = "The source upstream. Default: the old engine.")
     private @Nullable String from;
 
-    @Option(names = {"--callers-moved",
-            "--all-workflows"}, description = "Confirms that no caller uses dtm directly. Required for transactions that bypassed the proxy or router and can still commit.")
+    @Option(names = "--callers-moved", description = "Confirms that no caller uses dtm directly. Required for transactions that bypassed the proxy or router and can still commit.")
     private boolean callersMoved;
 
     @Option(names = "--request-timeout", paramLabel = "TIME", description = "The RequestTimeout in dtm's configuration, such as 3s. Required for running Sagas with a deadline, a retry limit or ordered concurrent steps.")
@@ -63,7 +62,7 @@ final class TakeoverCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws EngineException, InterruptedException {
-        Takeover.Confirmed confirmed = new Takeover.Confirmed(callers(), requestTimeout(), Set.copyOf(stopped));
+        Takeover.Confirmed confirmed = new Takeover.Confirmed(callersMoved, requestTimeout(), Set.copyOf(stopped));
         try (Context context = options.open()) {
             UpstreamSettings source = source(context.settings());
             UpstreamSettings target = context.settings().fresh();
@@ -73,26 +72,12 @@ final class TakeoverCommand implements Callable<Integer> {
             }
             DtmClient dtm = context.transactions(source);
             DtmClient holdfast = context.transactions(target);
-            Takeover takeover = new Takeover(dtm, holdfast,
+            Takeover takeover = new Takeover(dtm, source.flows(), holdfast,
                     new TakeoverJournal(context.evidence(), context.records(), source.name(), target.name()),
                     new TakeoverCopies(context.database(), context.settings().service()), confirmed);
             boolean isComplete = isDone ? transfer(takeover, Subscriptions.copyFrom(context, source)) : list(takeover);
             return isComplete ? ExitCode.OK : MoveCommand.FOUND;
         }
-    }
-
-    /** Scripts that use the earlier name of the command keep working without the option. */
-    private Takeover.Callers callers() {
-        if (callersMoved) {
-            return Takeover.Callers.MOVED;
-        }
-        if (!spec.root().commandLine().getParseResult().originalArgs().getFirst().equals("move")) {
-            return Takeover.Callers.UNKNOWN;
-        }
-        spec.commandLine().getErr()
-                .println("holdfast: move takeover presumes that no caller uses dtm directly. Such a caller would see"
-                        + " a transferred transaction as failed. Use migrate takeover, which requires a confirmation");
-        return Takeover.Callers.PRESUMED_MOVED;
     }
 
     private @Nullable Duration requestTimeout() {

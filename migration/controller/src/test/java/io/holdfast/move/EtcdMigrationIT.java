@@ -11,10 +11,9 @@ import io.holdfast.move.TestJournal.Kind;
 import io.holdfast.move.route.RouteServer;
 import io.holdfast.move.settings.MoveFile;
 import io.holdfast.move.web.ListenOptions;
-import io.holdfast.router.internal.GrpcRulesSource;
-import io.holdfast.router.internal.Origin;
-import io.holdfast.router.internal.Revision;
-import io.holdfast.router.internal.RulesSource;
+import io.holdfast.router.internal.etcd.RulesKey;
+import io.holdfast.router.internal.journal.Origin;
+import io.holdfast.router.internal.journal.Revision;
 import io.holdfast.testkit.component.Components;
 import io.holdfast.testkit.component.OwnSite;
 import java.io.PrintWriter;
@@ -80,7 +79,7 @@ class EtcdMigrationIT {
         try (Context context = journal(isTyped ? "typed" : "untyped", isTyped);
                 RouteServer proxy = proxy(context);
                 Guard guard = new Guard(context);
-                GrpcRulesSource key = new GrpcRulesSource(etcd.address(), context.settings().service())) {
+                RulesKey key = new RulesKey(etcd.address(), context.settings().service())) {
             write(context, 5);
             guard.judge();
             write(context, 50);
@@ -94,16 +93,16 @@ class EtcdMigrationIT {
             assertThat(migrate("advance", "drain", "--reason", "test")).doesNotContain("warning");
             assertThat(key.read().value()).contains("\"default\":\"holdfast\"")
                     .isEqualTo(context.rules().latest().document());
-            assertThat(context.revisions().latest().getFirst().origin()).isEqualTo(Origin.ADVANCE);
+            assertThat(context.rules().revisions().getFirst().origin()).isEqualTo(Origin.ADVANCE);
 
             guard.judge();
-            assertThat(migrate("finish", "--key", signingKey(), "--look", "1ms", "--out",
+            assertThat(migrate("finish", "--key", signingKey(), "--quiet", "1ms", "--out",
                     directory.resolve("report.json").toString())).contains("is complete");
-            await(() -> context.revisions().latest().getFirst().etcd() != null);
+            await(() -> context.rules().revisions().getFirst().etcd() != null);
             assertThat(submit(proxy)).contains("SUCCESS");
             assertThat(migrate("status")).contains("is finished", "the rules in etcd are active")
                     .doesNotContain("closed gate");
-            assertThat(context.evidence().rows("select reason from holdfast_rules where changed_by = 'migrate finish'",
+            assertThat(context.evidence().sql().rows("select reason from holdfast_rules where changed_by = 'migrate finish'",
                     row -> row.getString(1))).as("as earlier proxies parse it").singleElement().asString()
                     .endsWith("Z");
 
@@ -130,7 +129,7 @@ class EtcdMigrationIT {
                 assertThat(submit(proxy)).contains("SUCCESS");
             }
             assertThat(migrate("status")).contains("is finished");
-            assertThat(context.revisions().latest()).contains(new Revision(2, Origin.FINISH,
+            assertThat(context.rules().revisions()).contains(new Revision(2, Origin.FINISH,
                     "sources idle since 2027-01-09T02:00:01.250Z", 1799460002250L, "7:2", "3f9d0c1be2a47685",
                     1799460001250L));
         }
@@ -167,7 +166,7 @@ class EtcdMigrationIT {
     }
 
     private static void write(Context context, String document) throws Exception {
-        etcd.put(RulesSource.keyOf(context.settings().service()), document);
+        etcd.put(RulesKey.nameOf(context.settings().service()), document);
         await(() -> context.rules().latest().document().equals(document));
     }
 

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.holdfast.move.TestJournal.Kind;
 import io.holdfast.move.settings.Step;
 import io.holdfast.move.web.ListenOptions;
-import io.holdfast.router.internal.Change;
+import io.holdfast.router.internal.journal.Change;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.URI;
@@ -86,11 +86,11 @@ class GuardIT {
 
             TestJournal.ENGINE.status = 503;
             retention.expire();
-            assertThat(journal.context.evidence().rows(entries, row -> row.getString(1), service)).hasSize(3);
+            assertThat(journal.context.evidence().sql().rows(entries, row -> row.getString(1), service)).hasSize(3);
 
             TestJournal.ENGINE.status = 200;
             retention.expire();
-            assertThat(journal.context.evidence().rows(entries, row -> row.getString(1), service)).hasSize(remaining);
+            assertThat(journal.context.evidence().sql().rows(entries, row -> row.getString(1), service)).hasSize(remaining);
         }
     }
 

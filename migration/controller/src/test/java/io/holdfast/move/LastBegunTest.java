@@ -3,8 +3,8 @@ package io.holdfast.move;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.holdfast.move.dtm.DtmClient;
-import io.holdfast.router.engine.Http;
+import io.holdfast.router.internal.dtm.DtmClient;
+import io.holdfast.router.internal.dtm.Http;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -32,7 +32,7 @@ class LastBegunTest {
     }
 
     private Set<String> lately() throws Exception {
-        return new LastBegun(new DtmClient(new Http(engine.url(), ""), List.of())).flowsWithin(DAY);
+        return new LastBegun(new DtmClient(new Http(engine.url(), ""))).flowsWithin(DAY);
     }
 
     private static Map<String, Object> transaction(String gid, int hoursAgo) {

@@ -3,7 +3,7 @@ package io.holdfast.move;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.move.TestJournal.Kind;
-import io.holdfast.router.internal.Change;
+import io.holdfast.router.internal.journal.Change;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.InetSocketAddress;
@@ -22,7 +22,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
 /** Commands as an operator types them, right and wrong. */
@@ -104,8 +103,8 @@ class MoveCommandsIT {
 
             assertThat(move("settings", changed, "advance", "1%").code()).isZero();
             assertThat(move("settings", changed, "advance").out()).contains("is at 5%");
-            assertThat(move("settings", changed, "back", "20%").code()).isEqualTo(1);
-            assertThat(move("settings", changed, "back", "1%").out()).contains("Rolled back to 1%", "canaries");
+            assertThat(move("settings", changed, "rollback", "20%").code()).isEqualTo(1);
+            assertThat(move("settings", changed, "rollback", "1%").out()).contains("Rolled back to 1%", "canaries");
         }
     }
 
@@ -152,13 +151,12 @@ class MoveCommandsIT {
                 .contains("u is routed to holdfast");
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"rollback", "back"})
-    void rollbackWorksUnderBothNames(String command) throws Exception {
-        try (TestJournal journal = new TestJournal(Kind.POSTGRESQL, command, GATES)) {
+    @Test
+    void rollbackEntersTheEmptyRules() throws Exception {
+        try (TestJournal journal = new TestJournal(Kind.POSTGRESQL, "rollback", GATES)) {
             journal.go("20%");
 
-            assertThat(move(command, GATES, command, "--json"))
+            assertThat(move("rollback", GATES, "rollback", "--json"))
                     .isEqualTo(new Ended(0, "{\"changed\":true,\"revision\":2}\n"));
             assertThat(journal.context.rules().latest().document()).isEqualTo("{}");
         }
@@ -197,7 +195,7 @@ class MoveCommandsIT {
                     "test", "test"));
 
             assertThat(move("east", more, "status", "--json").out()).contains("\"upstreams\":[{\"name\":\"east\"");
-            assertThat(move("east", more, "finish", "--key", signingKey().toString(), "--look", "1ms").out())
+            assertThat(move("east", more, "finish", "--key", signingKey().toString(), "--quiet", "1ms").out())
                     .contains("a rule still routes traffic to east", "topic paid", "No report was written");
         }
     }
@@ -208,7 +206,7 @@ class MoveCommandsIT {
                 TestJournal journal = new TestJournal(Kind.POSTGRESQL, "done", GATES)) {
             String more = GATES + "upstreams: [{name: east, engine: '" + east.url() + "'}]";
             Object topics = Map.of("kv", List.of(Map.of("k", "paid", "v", "[{\"url\": \"http://shop/points\"}]")));
-            String[] finish = {"finish", "--key", signingKey().toString(), "--look", "1ms", "--out",
+            String[] finish = {"finish", "--key", signingKey().toString(), "--quiet", "1ms", "--out",
                     directory.resolve("report.json").toString()};
             journal.go("drain");
             journal.age(30 * 86_400_000L);
@@ -262,7 +260,7 @@ class MoveCommandsIT {
     void finishDoesNotSignWhileAMessageIsUndeliverable() throws Exception {
         try (TestJournal journal = new TestJournal(Kind.POSTGRESQL, "undelivered", GATES)) {
             journal.go("drain");
-            String[] finish = {"finish", "--key", signingKey().toString(), "--look", "1ms", "--out",
+            String[] finish = {"finish", "--key", signingKey().toString(), "--quiet", "1ms", "--out",
                     directory.resolve("report.json").toString()};
             TestJournal.unfinished(journal.messages("holdfast", 1, 0), 0, Map.of("lastError", "no instance"));
             journal.context.records().guard("");
@@ -330,7 +328,7 @@ class MoveCommandsIT {
 
             TestJournal.ENGINE.answers.put(query, Map.of("state", "CONFIRMED"));
             assertThat(move("settle", GATES, command).code()).isZero();
-            assertThat(journal.context.evidence().rows(
+            assertThat(journal.context.evidence().sql().rows(
                     "select state from holdfast_journal where service = 'settle' and upstream = 'holdfast' order by gid",
                     row -> row.getString(1))).containsExactly("ROLLED_BACK", "COMMITTED");
         }

@@ -7,7 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import io.holdfast.move.TestJournal.Kind;
 import io.holdfast.move.data.Side;
 import io.holdfast.move.settings.Step;
-import io.holdfast.router.journal.JournalId;
+import io.holdfast.router.internal.journal.Change;
+import io.holdfast.router.internal.journal.JournalId;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -191,8 +192,9 @@ class SituationIT {
             AtomicBoolean isOver = new AtomicBoolean();
             Thread writer = Thread.ofPlatform().start(() -> {
                 while (!isOver.get()) {
-                    other.context.rules().enter(other.context.rules().latest().revision(), "{}", null, null, "etcd",
-                            "");
+                    other.context.rules().enter(other.context.rules().latest().revision(), Change.override("{}",
+                "etcd",
+                            ""));
                 }
             });
             try {
@@ -247,7 +249,7 @@ class SituationIT {
     }
 
     private static long number(TestJournal journal, String sql) {
-        return journal.context.evidence().rows(sql, row -> row.getLong(1)).getFirst();
+        return journal.context.evidence().sql().rows(sql, row -> row.getLong(1)).getFirst();
     }
 
     @ParameterizedTest

@@ -9,7 +9,7 @@ import io.holdfast.move.gate.Verdict;
 import io.holdfast.move.json.JsonCodec;
 import io.holdfast.move.settings.MoveFile;
 import io.holdfast.move.settings.Step;
-import io.holdfast.router.journal.RulesRow;
+import io.holdfast.router.internal.journal.RulesRow;
 import io.holdfast.router.rules.Rules;
 import java.util.List;
 import java.util.Map;

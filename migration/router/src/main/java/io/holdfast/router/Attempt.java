@@ -1,6 +1,6 @@
 package io.holdfast.router;
 
-import io.holdfast.router.journal.Note;
+import io.holdfast.router.internal.journal.Note;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;

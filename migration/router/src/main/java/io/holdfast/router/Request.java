@@ -2,7 +2,7 @@ package io.holdfast.router;
 
 import io.holdfast.api.Ids;
 import io.holdfast.api.internal.TenantNames;
-import io.holdfast.router.journal.JournalId;
+import io.holdfast.router.internal.journal.JournalId;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 

@@ -6,19 +6,19 @@ import io.holdfast.router.engine.Finding;
 import io.holdfast.router.engine.Status;
 import io.holdfast.router.internal.AvailabilityCheck;
 import io.holdfast.router.internal.CircuitBreaker;
-import io.holdfast.router.internal.CurrentRules;
 import io.holdfast.router.internal.Reasons;
-import io.holdfast.router.internal.RulesFollower;
 import io.holdfast.router.internal.Spans;
-import io.holdfast.router.journal.Database;
-import io.holdfast.router.journal.Journal;
+import io.holdfast.router.internal.etcd.RulesFollower;
+import io.holdfast.router.internal.journal.CurrentRules;
+import io.holdfast.router.internal.journal.Database;
+import io.holdfast.router.internal.journal.Journal;
+import io.holdfast.router.internal.journal.JournalId;
+import io.holdfast.router.internal.journal.Note;
+import io.holdfast.router.internal.journal.Notes;
+import io.holdfast.router.internal.journal.Row;
+import io.holdfast.router.internal.journal.RowState;
+import io.holdfast.router.internal.journal.RulesTable;
 import io.holdfast.router.journal.JournalException;
-import io.holdfast.router.journal.JournalId;
-import io.holdfast.router.journal.Note;
-import io.holdfast.router.journal.Notes;
-import io.holdfast.router.journal.Row;
-import io.holdfast.router.journal.RowState;
-import io.holdfast.router.journal.RulesTable;
 import io.holdfast.router.rules.Choice;
 import io.holdfast.router.rules.Share;
 import java.time.Duration;
@@ -139,11 +139,11 @@ public final class Router<T> implements AutoCloseable {
         }
 
         /**
-         * Also imports rule changes from the etcd key {@code /router/rules/SERVICE}.
+         * Also imports rule changes from the etcd key {@code /router/rules/SERVICE}. Requires the dependency
+         * {@code io.holdfast:holdfast-etcd}.
          *
-         * @param etcd an address such as {@code etcd://10.0.0.5:2379,10.0.0.6:2379}; use {@code etcds} for TLS. Credentials
-         *     ({@code USER:PASSWORD@}), TLS files ({@code ?ca=FILE&cert=FILE&key=FILE}) and clusters without the JSON gateway require the
-         *     dependency {@code io.holdfast:holdfast-etcd}
+         * @param etcd an address such as {@code etcd://10.0.0.5:2379,10.0.0.6:2379}; use {@code etcds} for TLS. It may contain
+         *     credentials ({@code USER:PASSWORD@}) and TLS files ({@code ?ca=FILE&cert=FILE&key=FILE})
          */
         public Builder<T> rules(String etcd) {
             rules = etcd;
@@ -301,7 +301,7 @@ public final class Router<T> implements AutoCloseable {
             String gid = request.gid(fallback.name(), row.id());
             if (!parts.journal().changeOver(row.id(), upstream.name(), fallback.name(), gid)) {
                 withdraw(parts, row);
-                return Told.later();
+                return Told.pending();
             }
             Row moved = new Row(row.id(), gid, fallback.name(), 1, RowState.WRITING, null, null, false,
                     row.ageMillis());
@@ -365,17 +365,17 @@ public final class Router<T> implements AutoCloseable {
                         if (upstream.mode() == Mode.TCC) {
                             withdraw(parts, now);
                         }
-                        return Told.later();
+                        return Told.pending();
                     }
                 }
             }
             if (System.nanoTime() - began > patienceNanos) {
-                return Told.later();
+                return Told.pending();
             }
             LockSupport.parkNanos(patienceNanos / LOOKS);
             Row found = parts.journal().find(now.id());
             if (found == null) {
-                return Told.later();
+                return Told.pending();
             }
             now = found;
         }
@@ -406,21 +406,21 @@ public final class Router<T> implements AutoCloseable {
         if (parts == null) {
             Finding finding = troubles.find(first, request.gid(first.name(), request.journalId(service)));
             return finding == null || !finding.status().isCommit() && !finding.status().isRollback()
-                    ? Told.later()
-                    : finding.status().isCommit() ? Told.yes() : Told.no(Reasons.word(finding.reason()));
+                    ? Told.pending()
+                    : finding.status().isCommit() ? Told.committed() : Told.rejected(Reasons.word(finding.reason()));
         }
         long began = System.nanoTime();
         String id = request.journalId(service);
         Row row = parts.journal().find(id);
         if (row == null) {
-            Told never = Told.no("never_came");
+            Told never = Told.rejected("never_came");
             if (parts.journal().close(fixing(parts, request, id, parts.rules().now()), never.reason())) {
                 return never;
             }
             row = parts.journal().find(id);
         }
         if (row == null) {
-            return Told.later();
+            return Told.pending();
         }
         Told known = Verdicts.known(row);
         if (known != null) {
@@ -436,8 +436,8 @@ public final class Router<T> implements AutoCloseable {
         return finding != null && finding.status() == Status.UNKNOWN
                 && (row.ageMillis() > ABANDONED_MILLIS || NOT_BEGUN.equals(row.reason()))
                 && troubles.forbid(upstream, row.gid())
-                        ? parts.verdicts().tellNo(row, Told.no("never_began"), "", false, began)
-                        : Told.later();
+                        ? parts.verdicts().tellNo(row, Told.rejected("never_began"), "", false, began)
+                        : Told.pending();
     }
 
     /**
@@ -479,10 +479,10 @@ public final class Router<T> implements AutoCloseable {
         Upstream<T> upstream = upstream(row.upstream());
         Finding finding = row.isTaken() ? null : troubles.find(upstream, row.gid());
         if (finding == null) {
-            return Told.later();
+            return Told.pending();
         }
         Told decided = parts.verdicts().decided(row, finding, began);
-        return decided == null && !mayRunAgain(upstream, request, row, finding) ? Told.later() : decided;
+        return decided == null && !mayRunAgain(upstream, request, row, finding) ? Told.pending() : decided;
     }
 
     /** Returns where the request with this gid is pinned, or null if it is not in the journal. */
@@ -490,10 +490,10 @@ public final class Router<T> implements AutoCloseable {
         if (parts == null) {
             return new Fixed(JournalId.ofGid(gid), first.name(), gid, null);
         }
-        Row row = parts.journal().find(JournalId.ofGid(gid));
-        return row == null || !row.gid().equals(gid)
+        Row row = parts.journal().findByGid(gid);
+        return row == null
                 ? null
-                : new Fixed(row.id(), row.upstream(), gid, row.isTaken() ? Told.later() : Verdicts.known(row));
+                : new Fixed(row.id(), row.upstream(), gid, row.isTaken() ? Told.pending() : Verdicts.known(row));
     }
 
     /**

@@ -1,7 +1,7 @@
 package io.holdfast.router;
 
-import io.holdfast.router.journal.Note;
-import io.holdfast.router.journal.Notes;
+import io.holdfast.router.internal.journal.Note;
+import io.holdfast.router.internal.journal.Notes;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.concurrent.ArrayBlockingQueue;

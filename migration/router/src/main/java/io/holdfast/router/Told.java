@@ -62,21 +62,6 @@ public record Told(Answer answer, String reason) {
         return LATER;
     }
 
-    /** Alias of {@link #committed}. */
-    public static Told yes() {
-        return committed();
-    }
-
-    /** Alias of {@link #rejected}. */
-    public static Told no(@Nullable String reason) {
-        return rejected(reason);
-    }
-
-    /** Alias of {@link #pending}. */
-    public static Told later() {
-        return pending();
-    }
-
     /** Returns the outcome of a request whose result could not be determined, for example after a timeout. */
     public static Told unknown() {
         return UNKNOWN;

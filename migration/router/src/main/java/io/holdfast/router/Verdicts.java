@@ -3,12 +3,12 @@ package io.holdfast.router;
 import io.holdfast.router.engine.Finding;
 import io.holdfast.router.engine.Status;
 import io.holdfast.router.internal.Reasons;
-import io.holdfast.router.journal.Journal;
+import io.holdfast.router.internal.journal.Journal;
+import io.holdfast.router.internal.journal.Note;
+import io.holdfast.router.internal.journal.Notes;
+import io.holdfast.router.internal.journal.Row;
+import io.holdfast.router.internal.journal.RowState;
 import io.holdfast.router.journal.JournalException;
-import io.holdfast.router.journal.Note;
-import io.holdfast.router.journal.Notes;
-import io.holdfast.router.journal.Row;
-import io.holdfast.router.journal.RowState;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -33,12 +33,12 @@ final class Verdicts {
         }
         Finding finding = troubles.find(upstream, row.gid());
         if (finding == null || !finding.status().isRollback() && finding.status() != Status.UNKNOWN) {
-            return Told.later();
+            return Told.pending();
         }
         boolean isRolledBack = finding.status().isRollback();
         Told answer = tellNo(row, told, facts, !isRolledBack, began);
         // Another attempt could still begin. Without an end to that, none of them could ever say no.
-        return answer.equals(Told.later()) && !isRolledBack && troubles.forbid(upstream, row.gid())
+        return answer.equals(Told.pending()) && !isRolledBack && troubles.forbid(upstream, row.gid())
                 ? tellNo(row, told, facts, false, began)
                 : answer;
     }
@@ -51,9 +51,9 @@ final class Verdicts {
             }
             Row now = journal.find(row.id());
             Told known = now == null ? null : known(now);
-            return known == null ? Told.later() : known;
+            return known == null ? Told.pending() : known;
         } catch (JournalException e) {
-            return Told.later();
+            return Told.pending();
         }
     }
 
@@ -70,13 +70,13 @@ final class Verdicts {
     static @Nullable Told known(Row row) {
         String reason = row.reason() == null ? "" : row.reason();
         if ("yes".equals(row.told()) || row.told() == null && row.state() == RowState.COMMITTED) {
-            return Told.yes();
+            return Told.committed();
         }
         if ("no".equals(row.told())) {
-            return Told.no(reason);
+            return Told.rejected(reason);
         }
         if (row.state().isClosed()) {
-            return row.state() == RowState.COMMITTED ? Told.yes() : Told.no(reason.isEmpty() ? "rolled_back" : reason);
+            return row.state() == RowState.COMMITTED ? Told.committed() : Told.rejected(reason.isEmpty() ? "rolled_back" : reason);
         }
         return null;
     }
@@ -85,11 +85,11 @@ final class Verdicts {
     @Nullable
     Told decided(Row row, Finding finding, long began) {
         if (finding.status().isCommit()) {
-            note(row, Told.yes(), finding.facts(), began);
-            return Told.yes();
+            note(row, Told.committed(), finding.facts(), began);
+            return Told.committed();
         }
         return finding.status().isRollback()
-                ? tellNo(row, Told.no(Reasons.word(finding.reason())), finding.facts(), false, began)
+                ? tellNo(row, Told.rejected(Reasons.word(finding.reason())), finding.facts(), false, began)
                 : null;
     }
 }

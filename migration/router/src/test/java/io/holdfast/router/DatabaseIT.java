@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.zaxxer.hikari.HikariDataSource;
-import io.holdfast.router.journal.Database;
+import io.holdfast.router.internal.journal.Database;
 import io.holdfast.router.journal.JournalException;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;

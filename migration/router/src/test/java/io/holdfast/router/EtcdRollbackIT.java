@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.zaxxer.hikari.HikariDataSource;
 import io.holdfast.router.internal.AvailabilityCheck;
-import io.holdfast.router.internal.RulesFromEtcd;
-import io.holdfast.router.journal.Database;
-import io.holdfast.router.journal.RulesRow;
-import io.holdfast.router.journal.RulesTable;
+import io.holdfast.router.internal.etcd.Reading;
+import io.holdfast.router.internal.etcd.RulesFromEtcd;
+import io.holdfast.router.internal.journal.Database;
+import io.holdfast.router.internal.journal.RulesRow;
+import io.holdfast.router.internal.journal.RulesTable;
 import io.holdfast.router.rules.Rules;
-import io.holdfast.router.source.Reading;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;
@@ -56,15 +56,15 @@ class EtcdRollbackIT {
 
     private String activeAfter(String cluster, long revision, @Nullable String value) throws IOException {
         Reading reading = new Reading(cluster, revision, value == null ? 0 : revision, value);
-        new RulesFromEtcd(database, SERVICE, availability).synchronize(() -> reading);
+        new RulesFromEtcd(new RulesTable(database, SERVICE), availability).synchronize(() -> reading);
         RulesRow latest = table.latest();
-        new RulesFromEtcd(database, SERVICE, availability).synchronize(() -> reading);
+        new RulesFromEtcd(new RulesTable(database, SERVICE), availability).synchronize(() -> reading);
         assertThat(table.latest()).as("a second pass changes nothing").isEqualTo(latest);
         return latest.document();
     }
 
     private void rollBackTo(String document) {
-        assertThat(table.enter(table.latest().revision(), document, null, null, "ann", "errors")).isTrue();
+        assertThat(Journals.enterUntyped(database, SERVICE, table.latest().revision(), document, null, null, "ann", "errors")).isTrue();
     }
 
     @Test
@@ -93,8 +93,8 @@ class EtcdRollbackIT {
 
     @Test
     void rollbackWhileEtcdIsBeingReadWins() throws IOException {
-        new RulesFromEtcd(database, SERVICE, availability).synchronize(() -> {
-            table.enter(1, EMPTY, null, null, "ann", "errors");
+        new RulesFromEtcd(new RulesTable(database, SERVICE), availability).synchronize(() -> {
+            Journals.enterUntyped(database, SERVICE, 1, EMPTY, null, null, "ann", "errors");
             return new Reading("7", 11, 11, percent(100));
         });
 
@@ -129,7 +129,7 @@ class EtcdRollbackIT {
 
     @Test
     void previousValueCanUndoAnAdvance() throws IOException {
-        table.enter(1, percent(100), "{}", null, "ann", "advance");
+        Journals.enterUntyped(database, SERVICE, 1, percent(100), "{}", null, "ann", "advance");
 
         assertThat(activeAfter("7", 10, percent(50))).isEqualTo(percent(100));
         assertThat(activeAfter("7", 11, percent(50))).isEqualTo(percent(50));
@@ -137,8 +137,8 @@ class EtcdRollbackIT {
 
     @Test
     void copyOfTheActiveRulesIsNoRevision() throws IOException {
-        table.enter(1, percent(80), "{}", null, "ann", "advance");
-        RulesFromEtcd importer = new RulesFromEtcd(database, SERVICE, availability);
+        Journals.enterUntyped(database, SERVICE, 1, percent(80), "{}", null, "ann", "advance");
+        RulesFromEtcd importer = new RulesFromEtcd(new RulesTable(database, SERVICE), availability);
         assertThat(importer.replacement(new Reading("7", 10, 10, percent(50)))).contains(percent(80));
         assertThat(importer.replacement(new Reading("7", 11, 11, percent(60)))).as("a pending write").isEmpty();
 
@@ -148,13 +148,13 @@ class EtcdRollbackIT {
 
     @Test
     void lateCopyOfAnAdvanceDoesNotUndoRollback() throws IOException {
-        table.enter(1, percent(80), "{}", null, "ann", "advance");
+        Journals.enterUntyped(database, SERVICE, 1, percent(80), "{}", null, "ann", "advance");
         rollBackTo(EMPTY);
         activeAfter("7", 10, percent(50));
 
         assertThat(activeAfter("7", 11, percent(80))).isEqualTo(EMPTY);
         assertThat(
-                new RulesFromEtcd(database, SERVICE, availability).replacement(new Reading("7", 11, 11, percent(80))))
+                new RulesFromEtcd(new RulesTable(database, SERVICE), availability).replacement(new Reading("7", 11, 11, percent(80))))
                 .contains(EMPTY);
     }
 
@@ -165,7 +165,7 @@ class EtcdRollbackIT {
             Journals.execute(pool,
                     "alter table holdfast_rules drop origin, drop etcd_fingerprint, drop idle_since_millis");
         }
-        table.enter(1, percent(80), "{}", null, "ann", "advance");
+        Journals.enterUntyped(database, SERVICE, 1, percent(80), "{}", null, "ann", "advance");
         String withMerchant = percent(50).replace("[",
                 "[{\"merchant_id\": \"m\", \"upstream\": \"new\", \"weight\": 100}, ");
 
@@ -184,7 +184,7 @@ class EtcdRollbackIT {
             restricted.setJdbcUrl(pool.getJdbcUrl());
             restricted.setConnectionInitSql("set role appender");
             try (Database appender = new Database(restricted)) {
-                new RulesFromEtcd(appender, SERVICE, availability)
+                new RulesFromEtcd(new RulesTable(appender, SERVICE), availability)
                         .synchronize(() -> new Reading("7", 11, 11, percent(100)));
             }
         }
@@ -195,7 +195,7 @@ class EtcdRollbackIT {
 
     @Test
     void changeThatRacesWithARollbackIsReported() throws IOException {
-        RulesFromEtcd importer = new RulesFromEtcd(database, SERVICE, availability);
+        RulesFromEtcd importer = new RulesFromEtcd(new RulesTable(database, SERVICE), availability);
         rollBackTo(percent(1));
         assertThat(importer.synchronize(() -> new Reading("7", 10, 10, percent(50)))).isEmpty();
 
@@ -210,7 +210,7 @@ class EtcdRollbackIT {
         assertThat(activeAfter("7", 11, percent(60))).isEqualTo(percent(60));
         assertThatThrownBy(() -> activeAfter("7", 12, EMPTY)).hasMessage("old");
         assertThat(table.latest().document()).isEqualTo(percent(60));
-        RulesFromEtcd importer = new RulesFromEtcd(database, SERVICE, availability);
+        RulesFromEtcd importer = new RulesFromEtcd(new RulesTable(database, SERVICE), availability);
         assertThat(importer.isDeletionPending(new Reading("7", 12, 0, null))).isTrue();
         assertThat(importer.isDeletionPending(new Reading("8", 1, 0, null))).as("another cluster").isFalse();
 

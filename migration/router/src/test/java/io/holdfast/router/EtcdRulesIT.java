@@ -2,23 +2,12 @@ package io.holdfast.router;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.core.JsonFactory;
 import com.zaxxer.hikari.HikariDataSource;
 import io.holdfast.api.Mode;
 import io.holdfast.components.EtcdServer;
-import io.holdfast.router.internal.AvailabilityCheck;
-import io.holdfast.router.internal.RulesFollower;
-import io.holdfast.router.journal.Database;
 import io.holdfast.testkit.component.Components;
 import io.holdfast.testkit.component.OwnSite;
-import java.net.URL;
-import java.net.URLClassLoader;
-import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
-import java.util.stream.Stream;
-import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -67,7 +56,7 @@ class EtcdRulesIT {
     /** Where the next request of a merchant goes. */
     private String upstream(String merchant) {
         int before = tcc.transactions.size();
-        assertThat(router.place("tea", Request.id("r" + requests++).merchant(merchant))).isEqualTo(Told.yes());
+        assertThat(router.place("tea", Request.id("r" + requests++).merchant(merchant))).isEqualTo(Told.committed());
         return tcc.transactions.size() > before ? "new" : "old";
     }
 
@@ -75,31 +64,6 @@ class EtcdRulesIT {
         long end = System.nanoTime() + LIMIT_NANOS;
         while (!upstream("m_1").equals(wanted)) {
             assertThat(System.nanoTime()).as("requests go to " + wanted).isLessThan(end);
-        }
-    }
-
-    @Test
-    void applicationWithoutJetcdUsesTheGateway() throws Exception {
-        etcd.put(KEY, all("new"));
-        router = Router.<String>of("order-service").journal(pool)
-                .upstream("old", Mode.SAGA, old, (item, attempt) -> old.order(attempt.gid(), true))
-                .upstream("new", Mode.TCC, tcc, (item, attempt) -> tcc.order(attempt.gid(), true)).open();
-        URL[] required = Stream.of(Router.class, Mode.class, JsonFactory.class)
-                .map(type -> type.getProtectionDomain().getCodeSource().getLocation()).toArray(URL[]::new);
-        try (URLClassLoader loader = new URLClassLoader(required, ClassLoader.getPlatformClassLoader());
-                AutoCloseable database = (AutoCloseable) loader.loadClass(Database.class.getName())
-                        .getConstructor(DataSource.class).newInstance(pool)) {
-            Function<String, Optional<String>> noOutage = name -> Optional.empty();
-            Object availability = loader.loadClass(AvailabilityCheck.class.getName())
-                    .getConstructor(List.class, Function.class).newInstance(List.of("old", "new"), noOutage);
-            AutoCloseable follower = (AutoCloseable) loader.loadClass(RulesFollower.class.getName())
-                    .getMethod("start", String.class, String.class, database.getClass(), availability.getClass())
-                    .invoke(null, etcd.address(), "order-service", database, availability);
-            try (follower) {
-                awaitUpstream("new");
-                etcd.put(KEY, all("old"));
-                awaitUpstream("old");
-            }
         }
     }
 

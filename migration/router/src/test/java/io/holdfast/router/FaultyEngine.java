@@ -31,7 +31,7 @@ final class FaultyEngine implements Engine {
     Told order(String item, String gid) {
         Steps.next();
         if (item.equals("caviar") || Steps.oneIn(8)) {
-            return Told.no("closed_today");
+            return Told.rejected("closed_today");
         }
         Told told = mode == Mode.TCC ? tcc(gid) : saga(gid);
         Steps.next();
@@ -55,17 +55,17 @@ final class FaultyEngine implements Engine {
             return Told.unknown();
         }
         if (transactions.putIfAbsent(gid, Status.UNDECIDED) != null) {
-            return Told.no("conflict");
+            return Told.rejected("conflict");
         }
         Steps.next();
         if (Steps.oneIn(6)) {
-            return Told.no("ongoing");
+            return Told.rejected("ongoing");
         }
         return told(end(gid));
     }
 
     private static Told told(Status status) {
-        return status == Status.COMMITTED ? Told.yes() : Told.no("sold_out");
+        return status == Status.COMMITTED ? Told.committed() : Told.rejected("sold_out");
     }
 
     /** The first decision stands. */

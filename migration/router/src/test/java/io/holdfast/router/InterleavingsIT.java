@@ -5,10 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.zaxxer.hikari.HikariDataSource;
 import io.holdfast.api.Mode;
 import io.holdfast.router.engine.Status;
-import io.holdfast.router.journal.Database;
+import io.holdfast.router.internal.journal.Change;
+import io.holdfast.router.internal.journal.Database;
+import io.holdfast.router.internal.journal.JournalId;
+import io.holdfast.router.internal.journal.RulesTable;
 import io.holdfast.router.journal.JournalException;
-import io.holdfast.router.journal.JournalId;
-import io.holdfast.router.journal.RulesTable;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -145,7 +146,7 @@ class InterleavingsIT {
         } catch (NotBegun e) {
             Router.Fixed moved = gateway.changeOver(fixed, Request.id(id));
             return moved == null
-                    ? Told.later()
+                    ? Told.pending()
                     : gateway.told(moved, engine(moved).order(item(id), moved.gid()), "", 1);
         }
     }
@@ -171,7 +172,7 @@ class InterleavingsIT {
         if (!isPausedToTheEnd) {
             goOn.countDown();
         }
-        Told last = Told.later();
+        Told last = Told.pending();
         for (int i = 0; !last.isYes() && !last.isNo(); i++) {
             assertThat(i).as("repeats of " + id).isLessThan(MOST_REPEATS);
             passTime(id);
@@ -211,8 +212,8 @@ class InterleavingsIT {
             for (Future<?> one : all) {
                 one.get();
                 long revision = rules.latest().revision();
-                rules.enter(revision, "{\"rules\": [{\"upstream\": \"new\", \"weight\": " + revision * 37 % 101 + "}]}",
-                        null, null, "test", "test");
+                rules.enter(revision, Change.override("{\"rules\": [{\"upstream\": \"new\", \"weight\": " + revision * 37 % 101 + "}]}",
+                "test", "test"));
             }
         } finally {
             clients.shutdownNow();

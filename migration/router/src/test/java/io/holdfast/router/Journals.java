@@ -2,16 +2,19 @@ package io.holdfast.router;
 
 import com.zaxxer.hikari.HikariConfig;
 import com.zaxxer.hikari.HikariDataSource;
-import io.holdfast.router.journal.Database;
+import io.holdfast.router.internal.journal.Database;
+import io.holdfast.router.internal.journal.Statements;
 import io.holdfast.testkit.component.MariaDbServer;
 import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
 import java.lang.reflect.Proxy;
+import java.net.URL;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
 import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
 
 /** A real database for journals, behind one driver. It starts with the first test that needs it, and ends with the JVM. */
 enum Journals {
@@ -94,5 +97,13 @@ enum Journals {
                 throw new IllegalStateException("MariaDB does not start", e);
             }
         }
+    }
+
+    /** Enters a revision as release a7d6b17a does, without the typed columns. */
+    static boolean enterUntyped(Database database, String service, long after, String document,
+            @Nullable String settings, @Nullable String etcd, String by, String reason) {
+        return new Statements(database).insertIfAbsent("insert into holdfast_rules (service, revision, document,"
+                + " settings, etcd, changed_by, reason, changed_at_millis) values (?, ?, ?, ?, ?, ?, ?, "
+                + database.now() + ")", service, after + 1, document, settings, etcd, by, reason);
     }
 }

@@ -34,7 +34,7 @@ final class MemoryEngine implements Engine {
             throw new NotBegun(new IllegalStateException("it is down"));
         }
         Status status = transactions.putIfAbsent(gid, isSold ? Status.COMMITTED : Status.ROLLED_BACK);
-        return (status == null ? isSold : status == Status.COMMITTED) ? Told.yes() : Told.no("sold_out");
+        return (status == null ? isSold : status == Status.COMMITTED) ? Told.committed() : Told.rejected("sold_out");
     }
 
     @Override

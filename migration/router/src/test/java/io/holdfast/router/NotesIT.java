@@ -3,10 +3,10 @@ package io.holdfast.router;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.zaxxer.hikari.HikariDataSource;
-import io.holdfast.router.journal.Database;
-import io.holdfast.router.journal.Journal;
-import io.holdfast.router.journal.Note;
-import io.holdfast.router.journal.Notes;
+import io.holdfast.router.internal.journal.Database;
+import io.holdfast.router.internal.journal.Journal;
+import io.holdfast.router.internal.journal.Note;
+import io.holdfast.router.internal.journal.Notes;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;

@@ -5,8 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.zaxxer.hikari.HikariDataSource;
 import io.holdfast.api.Mode;
 import io.holdfast.router.engine.Status;
-import io.holdfast.router.journal.Database;
-import io.holdfast.router.journal.RulesTable;
+import io.holdfast.router.internal.journal.Change;
+import io.holdfast.router.internal.journal.Database;
+import io.holdfast.router.internal.journal.RulesTable;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -69,8 +70,9 @@ class RouterAtScaleIT {
     }
 
     private void share(int percent) {
-        assertThat(rules.enter(rules.latest().revision(), "{\"rules\": [{\"upstream\": \"new\", \"weight\": " + percent
-                + "}], \"default\": \"old\"}", null, null, "test", "test")).isTrue();
+        assertThat(rules.enter(rules.latest().revision(), Change.override("{\"rules\": [{\"upstream\": \"new\", \"weight\": " + percent
+                + "}], \"default\": \"old\"}",
+                "test", "test"))).isTrue();
     }
 
     /** Sorted times of requests that come one after the other. */
@@ -91,9 +93,10 @@ class RouterAtScaleIT {
     void journalAndCopiesCostLittle() {
         share(50);
         long[] alone = micros("alone-");
-        assertThat(rules.enter(rules.latest().revision(), "{\"rules\": [{\"upstream\": \"new\", \"weight\": 50}],"
-                + " \"default\": \"old\", \"shadow\": {\"upstream\": \"new\", \"weight\": 100}}", null, null, "test",
-                "test"))
+        assertThat(rules.enter(rules.latest().revision(), Change.override("{\"rules\": [{\"upstream\": \"new\", \"weight\": 50}],"
+                + " \"default\": \"old\", \"shadow\": {\"upstream\": \"new\", \"weight\": 100}}",
+                "test",
+                "test")))
                 .isTrue();
         long[] copied = micros("copied-");
         int half = alone.length / 2;

@@ -8,9 +8,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.zaxxer.hikari.HikariDataSource;
 import io.holdfast.api.Mode;
 import io.holdfast.router.engine.Status;
-import io.holdfast.router.journal.Database;
+import io.holdfast.router.internal.journal.Change;
+import io.holdfast.router.internal.journal.Database;
+import io.holdfast.router.internal.journal.RulesTable;
 import io.holdfast.router.journal.JournalException;
-import io.holdfast.router.journal.RulesTable;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
@@ -72,18 +73,18 @@ class RouterIT {
     }
 
     private void enter(String document) {
-        assertThat(rules.enter(rules.latest().revision(), document, null, null, "ann", "test")).isTrue();
+        assertThat(rules.enter(rules.latest().revision(), Change.override(document, "ann", "test"))).isTrue();
     }
 
     @Test
     void newRulesDecideFromTheirCommitOn() {
         Router<String> router = router();
-        assertThat(router.place("tea", Request.id("r1"))).isEqualTo(Told.yes());
+        assertThat(router.place("tea", Request.id("r1"))).isEqualTo(Told.committed());
         enter(ALL);
-        assertThat(router.place("tea", Request.id("r2"))).isEqualTo(Told.yes());
+        assertThat(router.place("tea", Request.id("r2"))).isEqualTo(Told.committed());
         // The way back that needs no tool.
         enter("{}");
-        assertThat(router.place("tea", Request.id("r3"))).isEqualTo(Told.yes());
+        assertThat(router.place("tea", Request.id("r3"))).isEqualTo(Told.committed());
 
         assertThat(old.transactions.keySet()).hasSize(2).allMatch(gid -> gid.startsWith("old-r"));
         assertThat(tcc.transactions.keySet()).singleElement().asString().startsWith("new-r2-");
@@ -92,13 +93,13 @@ class RouterIT {
     @Test
     void aRepeatedRequestGetsItsAnswerWhateverTheRulesSay() throws SQLException {
         Router<String> router = router();
-        assertThat(router.place("caviar", Request.id("r1"))).isEqualTo(Told.no("sold_out"));
-        assertThat(router.place("tea", Request.id("r2"))).isEqualTo(Told.yes());
+        assertThat(router.place("caviar", Request.id("r1"))).isEqualTo(Told.rejected("sold_out"));
+        assertThat(router.place("tea", Request.id("r2"))).isEqualTo(Told.committed());
         enter(ALL);
 
-        assertThat(router().place("caviar", Request.id("r1"))).isEqualTo(Told.no("sold_out"));
-        assertThat(router().place("tea", Request.id("r2"))).isEqualTo(Told.yes());
-        assertThat(router().ask(Request.id("r2"))).isEqualTo(Told.yes());
+        assertThat(router().place("caviar", Request.id("r1"))).isEqualTo(Told.rejected("sold_out"));
+        assertThat(router().place("tea", Request.id("r2"))).isEqualTo(Told.committed());
+        assertThat(router().ask(Request.id("r2"))).isEqualTo(Told.committed());
         assertThat(tcc.transactions).isEmpty();
         assertThat(value(pool, "select max(attempts) from holdfast_journal")).isEqualTo("2");
     }
@@ -119,9 +120,9 @@ class RouterIT {
         try (Router<String> payments = Router.<String>of("pay-service").journal(pool)
                 .upstream("old", Mode.SAGA, old, (item, attempt) -> old.order(attempt.gid(), false))
                 .upstream("new", Mode.TCC, tcc, (item, attempt) -> tcc.order(attempt.gid(), false)).open()) {
-            assertThat(payments.place("tea", Request.id("k1"))).isEqualTo(Told.no("sold_out"));
+            assertThat(payments.place("tea", Request.id("k1"))).isEqualTo(Told.rejected("sold_out"));
         }
-        assertThat(router().place("tea", Request.id("k1"))).isEqualTo(Told.yes());
+        assertThat(router().place("tea", Request.id("k1"))).isEqualTo(Told.committed());
         assertThat(old.transactions).hasSize(2);
     }
 
@@ -129,9 +130,9 @@ class RouterIT {
     @Test
     void aNoStaysANoForItsKey() throws SQLException {
         Router<String> router = router();
-        assertThat(router.place("caviar", Request.id("k1"))).isEqualTo(Told.no("sold_out"));
-        assertThat(router.place("tea", Request.id("k1"))).isEqualTo(Told.no("sold_out"));
-        assertThat(router.place("tea", Request.id("k2"))).isEqualTo(Told.yes());
+        assertThat(router.place("caviar", Request.id("k1"))).isEqualTo(Told.rejected("sold_out"));
+        assertThat(router.place("tea", Request.id("k1"))).isEqualTo(Told.rejected("sold_out"));
+        assertThat(router.place("tea", Request.id("k2"))).isEqualTo(Told.committed());
         assertThat(value(pool, "select count(*) from holdfast_journal where told = 'no' and attempts > 1"))
                 .as("clients that repeat a key after a no").isEqualTo("1");
     }
@@ -142,12 +143,12 @@ class RouterIT {
     void anEngineThatForgetsProvesNothing() throws SQLException {
         Router<String> router = router();
         Router.Fixed fixed = router.fix(Request.id("r1"));
-        assertThat(old.order(fixed.gid(), true)).isEqualTo(Told.yes());
+        assertThat(old.order(fixed.gid(), true)).isEqualTo(Told.committed());
         old.isForgetful = true;
         execute(pool, "update holdfast_journal set began_at_millis = began_at_millis - 130000");
 
-        assertThat(router.place("tea", Request.id("r1"))).isEqualTo(Told.later());
-        assertThat(router.ask(Request.id("r1"))).isEqualTo(Told.later());
+        assertThat(router.place("tea", Request.id("r1"))).isEqualTo(Told.pending());
+        assertThat(router.ask(Request.id("r1"))).isEqualTo(Told.pending());
         assertThat(old.orders).as("runs of the flow").hasValue(1);
     }
 
@@ -157,11 +158,11 @@ class RouterIT {
         try (Router<String> router = Router.<String>of(SERVICE).journal(pool)
                 .upstream("old", Mode.SAGA, old, (item, attempt) -> {
                     old.transactions.put(attempt.gid(), Status.UNDECIDED);
-                    return Told.no("conflict");
-                }).upstream("new", Mode.TCC, tcc, (item, attempt) -> Told.yes()).open()) {
-            assertThat(router.place("tea", Request.id("r1"))).isEqualTo(Told.later());
+                    return Told.rejected("conflict");
+                }).upstream("new", Mode.TCC, tcc, (item, attempt) -> Told.committed()).open()) {
+            assertThat(router.place("tea", Request.id("r1"))).isEqualTo(Told.pending());
             old.transactions.replaceAll((gid, status) -> Status.COMMITTED);
-            assertThat(router.place("tea", Request.id("r1"))).isEqualTo(Told.yes());
+            assertThat(router.place("tea", Request.id("r1"))).isEqualTo(Told.committed());
         }
     }
 
@@ -171,7 +172,7 @@ class RouterIT {
         tcc.isDown.set(true);
         Router<String> router = router();
         for (int i = 0; i < 10; i++) {
-            assertThat(router.place("tea", Request.id("r" + i))).isEqualTo(Told.yes());
+            assertThat(router.place("tea", Request.id("r" + i))).isEqualTo(Told.committed());
         }
         assertThat(old.transactions).hasSize(10);
         assertThat(
@@ -193,15 +194,15 @@ class RouterIT {
             told = router.ask(Request.id("r1"));
         }
         tcc.isDown.set(false);
-        assertThat(router.place("tea", Request.id("r1"))).isEqualTo(Told.no("never_began"));
+        assertThat(router.place("tea", Request.id("r1"))).isEqualTo(Told.rejected("never_began"));
         assertThat(tcc.transactions).doesNotContainValue(Status.COMMITTED);
     }
 
     @Test
     void whoAsksFirstClosesTheRequest() {
         Router<String> router = router();
-        assertThat(router.ask(Request.id("r1"))).isEqualTo(Told.no("never_came"));
-        assertThat(router.place("tea", Request.id("r1"))).isEqualTo(Told.no("never_came"));
+        assertThat(router.ask(Request.id("r1"))).isEqualTo(Told.rejected("never_came"));
+        assertThat(router.place("tea", Request.id("r1"))).isEqualTo(Told.rejected("never_came"));
         assertThat(old.transactions).isEmpty();
     }
 
@@ -210,11 +211,11 @@ class RouterIT {
     void anAbandonedRequestNeverBeginsOnceItsClientHearsNo() throws SQLException {
         Router<String> router = router();
         Router.Fixed fixed = router.fix(Request.id("r1"));
-        assertThat(router.ask(Request.id("r1"))).isEqualTo(Told.later());
+        assertThat(router.ask(Request.id("r1"))).isEqualTo(Told.pending());
         execute(pool, "update holdfast_journal set began_at_millis = began_at_millis - 130000");
 
-        assertThat(router.ask(Request.id("r1"))).isEqualTo(Told.no("never_began"));
-        assertThat(old.order(fixed.gid(), true)).isEqualTo(Told.no("sold_out"));
+        assertThat(router.ask(Request.id("r1"))).isEqualTo(Told.rejected("never_began"));
+        assertThat(old.order(fixed.gid(), true)).isEqualTo(Told.rejected("sold_out"));
     }
 
     @Test
@@ -225,8 +226,8 @@ class RouterIT {
         old.transactions.put(fixed.gid(), Status.ROLLED_BACK);
         execute(pool, "update holdfast_journal set taken = 'now'");
 
-        assertThat(router.place("tea", Request.id("r1"))).isEqualTo(Told.later());
-        assertThat(router.ask(Request.id("r1"))).isEqualTo(Told.later());
+        assertThat(router.place("tea", Request.id("r1"))).isEqualTo(Told.pending());
+        assertThat(router.ask(Request.id("r1"))).isEqualTo(Told.pending());
     }
 
     @Test
@@ -236,7 +237,7 @@ class RouterIT {
         router.place("tea", Request.id("r1"));
         enter(ALL.replace("new", "newest"));
 
-        assertThat(router.place("tea", Request.id("r2"))).isEqualTo(Told.yes());
+        assertThat(router.place("tea", Request.id("r2"))).isEqualTo(Told.committed());
         assertThat(tcc.transactions).hasSize(2);
         assertThat(value(pool, "select max(rules) from holdfast_journal")).isEqualTo("1");
     }
@@ -247,7 +248,7 @@ class RouterIT {
         enter(ALL.replace("new", "newest"));
         enter("{\"rules\": 1}");
 
-        assertThat(router().place("tea", Request.id("r1"))).isEqualTo(Told.yes());
+        assertThat(router().place("tea", Request.id("r1"))).isEqualTo(Told.committed());
         assertThat(tcc.transactions).hasSize(1);
         assertThat(value(pool, "select max(rules) from holdfast_journal")).isEqualTo("1");
     }
@@ -270,7 +271,7 @@ class RouterIT {
     void aRepeatedRequestIsForwardedOnlyWhenItMayBeginAgain() throws SQLException {
         Router<String> router = router();
         assertThat(router.fix(Request.id("r1")).told()).isNull();
-        assertThat(router.fix(Request.id("r1")).told()).isEqualTo(Told.later());
+        assertThat(router.fix(Request.id("r1")).told()).isEqualTo(Told.pending());
         execute(pool, "update holdfast_journal set began_at_millis = began_at_millis - 11000");
         assertThat(router.fix(Request.id("r1")).told()).isNull();
     }
@@ -283,10 +284,10 @@ class RouterIT {
         tcc.transactions.put(fixed.gid(), Status.UNDECIDED);
         execute(pool, "update holdfast_journal set upstream = 'new'");
 
-        assertThat(router.place("tea", Request.id("r1"))).isEqualTo(Told.later());
+        assertThat(router.place("tea", Request.id("r1"))).isEqualTo(Told.pending());
         assertThat(tcc.orders).as("runs of a flow that has not begun it").hasValue(0);
         tcc.transactions.put(fixed.gid(), Status.COMMITTED);
-        assertThat(router.place("tea", Request.id("r1"))).isEqualTo(Told.yes());
+        assertThat(router.place("tea", Request.id("r1"))).isEqualTo(Told.committed());
     }
 
     /** Its begin may arrive late, and then it acts. */
@@ -297,7 +298,7 @@ class RouterIT {
         execute(pool, "update holdfast_journal set began_at_millis = began_at_millis - 11000");
         old.isDown.set(true);
 
-        assertThat(router.place("tea", Request.id("r1"))).isEqualTo(Told.later());
+        assertThat(router.place("tea", Request.id("r1"))).isEqualTo(Told.pending());
         assertThat(value(pool, "select attempts from holdfast_journal")).isEqualTo("2");
     }
 
@@ -348,7 +349,7 @@ class RouterIT {
                                     Request.id(id).key(id));
                         } catch (JournalException e) {
                             // Its client hears 503: this machine is busy.
-                            told = Told.later();
+                            told = Told.pending();
                         }
                         tcc.isDown.set(random.nextInt(20) == 0);
                     } while (!told.isYes() && !told.isNo());

@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.zaxxer.hikari.HikariDataSource;
 import io.holdfast.router.internal.AvailabilityCheck;
-import io.holdfast.router.internal.CurrentRules;
-import io.holdfast.router.internal.RulesFromEtcd;
-import io.holdfast.router.journal.Database;
+import io.holdfast.router.internal.etcd.Reading;
+import io.holdfast.router.internal.etcd.RulesFromEtcd;
+import io.holdfast.router.internal.journal.CurrentRules;
+import io.holdfast.router.internal.journal.Database;
+import io.holdfast.router.internal.journal.RulesRow;
+import io.holdfast.router.internal.journal.RulesTable;
 import io.holdfast.router.journal.JournalException;
-import io.holdfast.router.journal.RulesRow;
-import io.holdfast.router.journal.RulesTable;
-import io.holdfast.router.source.Reading;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -63,13 +63,13 @@ class RulesIT {
     /** A process is slow with a change that another one has entered, and that was taken back since. */
     @Test
     void aLateProcessDoesNotUndoTheWayBack() throws Exception {
-        RulesFromEtcd late = new RulesFromEtcd(slow, SERVICE, AVAILABLE);
+        RulesFromEtcd late = new RulesFromEtcd(new RulesTable(slow, SERVICE), AVAILABLE);
         late.synchronize(() -> new Reading("7", 10, 10, HALF));
         AtomicInteger connections = new AtomicInteger();
         beforeEach.set(() -> {
             if (connections.incrementAndGet() == 2) {
-                assertThat(table.enter(1, ALL, null, "7:11", "etcd", "the key was changed")).isTrue();
-                assertThat(table.enter(2, "{}", null, null, "ann", "back")).isTrue();
+                assertThat(Journals.enterUntyped(database, SERVICE, 1, ALL, null, "7:11", "etcd", "the key was changed")).isTrue();
+                assertThat(Journals.enterUntyped(database, SERVICE, 2, "{}", null, null, "ann", "back")).isTrue();
             }
         });
 
@@ -79,8 +79,8 @@ class RulesIT {
 
     @Test
     void whileAServiceMovesToAnotherEtcdBothCount() throws Exception {
-        RulesFromEtcd before = new RulesFromEtcd(database, SERVICE, AVAILABLE);
-        RulesFromEtcd after = new RulesFromEtcd(database, SERVICE, AVAILABLE);
+        RulesFromEtcd before = new RulesFromEtcd(new RulesTable(database, SERVICE), AVAILABLE);
+        RulesFromEtcd after = new RulesFromEtcd(new RulesTable(database, SERVICE), AVAILABLE);
         before.synchronize(() -> new Reading("7", 10, 10, HALF));
         after.synchronize(() -> new Reading("8", 3, 3, HALF));
         for (int i = 0; i < 3; i++) {

@@ -1,10 +1,10 @@
 package io.holdfast.move.check;
 
 import io.holdfast.api.Ids;
-import io.holdfast.move.data.Adopted;
-import io.holdfast.move.data.Evidence;
-import io.holdfast.move.dtm.DtmTransaction;
-import io.holdfast.router.journal.JournalId;
+import io.holdfast.router.internal.dtm.DtmTransaction;
+import io.holdfast.router.internal.journal.Journal;
+import io.holdfast.router.internal.journal.JournalId;
+import io.holdfast.router.internal.journal.Statements;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -19,7 +19,7 @@ public final class DirectTransactions {
     }
 
     /** Returns the direct transactions of a page. A router writes its entry before the engine receives the transaction. */
-    public static List<DtmTransaction> among(List<DtmTransaction> page, Evidence evidence) {
+    public static List<DtmTransaction> among(List<DtmTransaction> page, Statements sql) {
         // The proxy forwards a longer gid without an entry.
         List<DtmTransaction> candidates = page.stream()
                 .filter(one -> one.begunMillis().isPresent() && one.gid().length() <= Ids.MAX_CHARS).toList();
@@ -27,11 +27,11 @@ public final class DirectTransactions {
             return candidates;
         }
         // A takeover creates a transaction on its target under an adopted entry.
-        Set<String> routed = Set.copyOf(evidence.rows(
-                "select id from holdfast_journal where (instance <> '" + Adopted.INSTANCE
+        Set<String> routed = sql.column(
+                "select id from holdfast_journal where (instance <> '" + Journal.ADOPTED
                         + "' or taken is not null or left_upstream is not null) and id in (?"
                         + ", ?".repeat(candidates.size() - 1) + ")",
-                row -> row.getString(1), candidates.stream().map(one -> JournalId.ofGid(one.gid())).toArray()));
+                 candidates.stream().map(one -> JournalId.ofGid(one.gid())).toArray());
         return candidates.stream().filter(one -> !routed.contains(JournalId.ofGid(one.gid()))).toList();
     }
 }

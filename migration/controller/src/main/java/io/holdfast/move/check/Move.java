@@ -1,6 +1,6 @@
 package io.holdfast.move.check;
 
-import io.holdfast.router.journal.RowState;
+import io.holdfast.router.internal.journal.RowState;
 import org.jspecify.annotations.Nullable;
 
 /** What follows from a row of the journal and the record of its engine. */

@@ -1,12 +1,12 @@
 package io.holdfast.move.check;
 
-import io.holdfast.move.dtm.DtmClient;
-import io.holdfast.move.dtm.DtmDetails;
-import io.holdfast.move.dtm.DtmTransaction;
 import io.holdfast.move.dtm.Flows;
 import io.holdfast.move.settings.Settings;
 import io.holdfast.router.engine.EngineException;
-import io.holdfast.router.journal.JournalId;
+import io.holdfast.router.internal.dtm.DtmClient;
+import io.holdfast.router.internal.dtm.DtmDetails;
+import io.holdfast.router.internal.dtm.DtmTransaction;
+import io.holdfast.router.internal.journal.JournalId;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -68,7 +68,7 @@ public final class Origins implements Checker.Missing {
         if (agoMillis >= keepMillis / 2) {
             return OptionalLong.empty();
         }
-        String flow = found.flow();
+        String flow = Flows.of(found);
         if (!isOwn && flow.isEmpty() && found.transaction().status().equals("prepared")) {
             deferred.add(gid);
         }

@@ -1,8 +1,8 @@
 package io.holdfast.move.check;
 
-import io.holdfast.move.dtm.DtmClient;
-import io.holdfast.move.dtm.DtmTransaction;
 import io.holdfast.router.engine.EngineException;
+import io.holdfast.router.internal.dtm.DtmClient;
+import io.holdfast.router.internal.dtm.DtmTransaction;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -53,12 +53,12 @@ public final class RecentTransactions {
 
     /** Returns the transactions of the next page that are recent or have no creation time. */
     public List<DtmTransaction> next() throws EngineException {
-        DtmClient.Timed<DtmClient.Page> page = engine.page(position);
+        DtmClient.Page page = engine.page(position);
         if (position.isEmpty()) {
             startMillis = page.atMillis();
         }
         List<DtmTransaction> recent = new ArrayList<>();
-        for (DtmTransaction one : withoutRepeats(page.value().transactions())) {
+        for (DtmTransaction one : withoutRepeats(page.transactions())) {
             long created = one.begunMillis().orElse(startMillis);
             observeOrder(one.gid(), created);
             if (startMillis - created < ageMillis) {
@@ -68,7 +68,7 @@ public final class RecentTransactions {
         boolean isNewestFirst = isByTime && !isByGid && newest - oldest > 2 * SKEW_MILLIS;
         String next = isNewestFirst && startMillis - oldest - SKEW_MILLIS > ageMillis
                 ? ""
-                : page.value().nextPosition();
+                : page.nextPosition();
         hasNext = !next.isEmpty() && !next.equals(position);
         position = next;
         return recent;

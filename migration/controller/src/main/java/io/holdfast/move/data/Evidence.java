@@ -1,10 +1,9 @@
 package io.holdfast.move.data;
 
-import io.holdfast.router.internal.Revision;
-import io.holdfast.router.internal.Revisions;
-import io.holdfast.router.journal.Database;
-import io.holdfast.router.journal.RowState;
-import java.sql.Connection;
+import io.holdfast.router.internal.journal.Database;
+import io.holdfast.router.internal.journal.Journal;
+import io.holdfast.router.internal.journal.RowState;
+import io.holdfast.router.internal.journal.Statements;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -24,7 +23,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Evidence {
 
-    private static final Duration LIMIT = Duration.ofSeconds(30);
     private static final Duration LONG_LIMIT = Duration.ofHours(1);
     private static final List<String> OPEN = List.of("WRITING", "VERIFYING", "RETRY_VERIFY");
     private static final List<String> ALL = List.of("WRITING", "VERIFYING", "RETRY_VERIFY", "COMMITTED", "ROLLED_BACK");
@@ -45,16 +43,16 @@ public final class Evidence {
 
     private final Database database;
     private final String service;
-    private final Duration limit;
+    private final Statements sql;
 
     public Evidence(Database database, String service) {
-        this(database, service, LIMIT);
+        this(database, service, Statements.BACKGROUND_TIMEOUT);
     }
 
     private Evidence(Database database, String service, Duration limit) {
         this.database = database;
         this.service = service;
-        this.limit = limit;
+        this.sql = new Statements(database, limit);
     }
 
     /** The same with time to read every row. */
@@ -66,50 +64,22 @@ public final class Evidence {
         return "state in ('" + String.join("', '", states) + "')";
     }
 
-    /** Reads one row of a result. */
-    public interface Reader<T> {
-        T read(ResultSet row) throws SQLException;
+    /** Returns the statements for other queries. */
+    public Statements sql() {
+        return sql;
     }
 
-    /** The rows of a query. Parameters are texts and numbers. */
-    public <T> List<T> rows(String sql, Reader<T> reader, Object... parameters) {
-        return database.within(limit, connection -> rows(connection, limit, sql, reader, parameters));
-    }
-
-    /** @param limit after which the database stops the query too, so that it does not keep its connection */
-    static <T> List<T> rows(Connection connection, Duration limit, String sql, Reader<T> reader, Object... parameters)
-            throws SQLException {
-        try (PreparedStatement query = connection.prepareStatement(sql)) {
-            query.setQueryTimeout((int) limit.toSeconds());
-            for (int i = 0; i < parameters.length; i++) {
-                query.setObject(i + 1, parameters[i]);
-            }
-            List<T> rows = new ArrayList<>();
-            try (ResultSet row = query.executeQuery()) {
-                while (row.next()) {
-                    rows.add(reader.read(row));
-                }
-            }
-            return rows;
-        }
-    }
-
-    /** Whether a query returns a row. */
-    public boolean hasRow(String sql) {
-        return database.within(limit, connection -> {
-            try (PreparedStatement query = connection.prepareStatement(sql)) {
-                query.setQueryTimeout((int) limit.toSeconds());
+    /** Returns whether a query that the user has written yields a row. */
+    public boolean hasRow(String text) {
+        return database.within(sql.timeout(), connection -> {
+            try (PreparedStatement query = connection.prepareStatement(text)) {
+                query.setQueryTimeout((int) sql.timeout().toSeconds());
                 query.setMaxRows(1);
                 try (ResultSet row = query.executeQuery()) {
                     return row.next();
                 }
             }
         });
-    }
-
-    private long number(String sql, Object... parameters) {
-        List<Long> rows = rows(sql, row -> row.getLong(1), parameters);
-        return rows.isEmpty() ? 0 : rows.getFirst();
     }
 
     /**
@@ -124,37 +94,20 @@ public final class Evidence {
 
     /** The present time of the database. */
     public long now() {
-        return number("select " + database.now());
-    }
-
-    /** The latest revisions of the rules, newest first. */
-    public List<Revision> revisions() {
-        return new Revisions(database, service).latest();
-    }
-
-    String document(long revision) {
-        return rows("select document from holdfast_rules where service = ? and revision = ?", row -> row.getString(1),
-                service, revision).getFirst();
-    }
-
-    /** The documents of later revisions that differ from that of this one. */
-    List<String> documentsChangedSince(long revision) {
-        return rows("select r.document from holdfast_rules f join holdfast_rules r on r.service = f.service"
-                + " and r.revision > f.revision and r.document <> f.document where f.service = ? and f.revision = ?",
-                row -> row.getString(1), service, revision);
+        return sql.nowMillis();
     }
 
     /** How many requests of an upstream have come since then, counted up to a number. */
     public long count(String upstream, long from, int most) {
-        return number("select count(*) from (select 1 as one from holdfast_journal where service = ? and " + ALL_STATES
+        return sql.number("select count(*) from (select 1 as one from holdfast_journal where service = ? and " + ALL_STATES
                 + " and upstream = ? and began_at_millis >= ? limit " + most + ") counted", service, upstream, from);
     }
 
     /** When the last requests of an upstream came, the newest first. */
     public List<Long> newest(String upstream, int count, long from) {
-        return rows("select began_at_millis from (" + eachState(ALL, "select began_at_millis, upstream, instance from"
+        return sql.rows("select began_at_millis from (" + eachState(ALL, "select began_at_millis, upstream, instance from"
                 + " holdfast_journal where service = ? and began_at_millis > ?", " desc", MOST_SEARCHED)
-                + ") newest where upstream = ? and instance <> '" + Adopted.INSTANCE
+                + ") newest where upstream = ? and instance <> '" + Journal.ADOPTED
                 + "' order by began_at_millis desc limit " + count, row -> row.getLong(1),
                 Stream.concat(ALL.stream().flatMap(state -> Stream.of(service, from)), Stream.of(upstream)).toArray());
     }
@@ -165,12 +118,12 @@ public final class Evidence {
     /** The requests of each upstream that came after the first time, up to the second. */
     public Map<String, Side> sides(long from, long to) {
         long overdue = now() - PATIENCE_MILLIS;
-        List<Count> counts = rows(
+        List<Count> counts = sql.rows(
                 "select upstream, coalesce(left_upstream, ''), case when " + FAILED + " then 1 else 0 end,"
                         + " case when " + UNDECIDED + " then 1 else 0 end, " + Times.sql("took_millis")
                         + ", case when " + PROXIED
                         + " then facts else '' end, count(*) from holdfast_journal where service = ? and " + ALL_STATES
-                        + " and began_at_millis > ? and began_at_millis <= ? and instance <> '" + Adopted.INSTANCE
+                        + " and began_at_millis > ? and began_at_millis <= ? and instance <> '" + Journal.ADOPTED
                         + "' group by 1, 2, 3, 4, 5, 6",
                 row -> new Count(row.getString(1), row.getString(2), row.getInt(3) == 1, row.getInt(4) == 1,
                         row.getInt(5), row.getString(6), row.getLong(7)),
@@ -192,7 +145,7 @@ public final class Evidence {
 
     /** The requests of an upstream whose rows were deleted. */
     public Side deleted(String upstream) {
-        return rows("select told, under_millis, sum(requests) from holdfast_sums where service = ? and upstream = ?"
+        return sql.rows("select told, under_millis, sum(requests) from holdfast_sums where service = ? and upstream = ?"
                 + " and rules > 0 group by told, under_millis",
                 row -> new Side(upstream, row.getLong(3), row.getString(1).equals("unknown") ? row.getLong(3) : 0, 0, 0,
                         Times.of(Times.bucketUnder(row.getInt(2)), row.getLong(3))),
@@ -201,8 +154,8 @@ public final class Evidence {
 
     /** Processes with requests since then. */
     public List<Instance> instances(long from) {
-        return rows("select instance, max(rules), count(*) from holdfast_journal where service = ? and " + ALL_STATES
-                + " and began_at_millis > ? and instance <> '" + Adopted.INSTANCE + "' group by instance order by 1",
+        return sql.rows("select instance, max(rules), count(*) from holdfast_journal where service = ? and " + ALL_STATES
+                + " and began_at_millis > ? and instance <> '" + Journal.ADOPTED + "' group by instance order by 1",
                 row -> new Instance(row.getString(1), row.getLong(2), row.getLong(3)), service, from);
     }
 
@@ -224,7 +177,7 @@ public final class Evidence {
                 ? ""
                 : " and coalesce(reason, '') not in (?" + ", ?".repeat(contested.size() - 1)
                         + ") and coalesce(shadow_reason, '') not in (?" + ", ?".repeat(contested.size() - 1) + ")";
-        return rows("select count(*), coalesce(sum(case when shadow_told <> told or coalesce(shadow_facts, '') <>"
+        return sql.rows("select count(*), coalesce(sum(case when shadow_told <> told or coalesce(shadow_facts, '') <>"
                 + " coalesce(facts, '') then 1 else 0 end), 0) from (" + eachState(ALL, "select told, reason, facts,"
                         + " shadow_told, shadow_reason, shadow_facts from holdfast_journal where service = ?"
                         + " and began_at_millis > ?", " desc", MOST_SEARCHED)
@@ -235,14 +188,14 @@ public final class Evidence {
     /** Returns whether the journal has requests, and none of them used dtm's protocol through the proxy. */
     public boolean hasOnlyLibraryRequests() {
         String exists = "select 1 from holdfast_journal where service = ? and rules > 0";
-        return number(exists + " limit 1", service) == 1
-                && patient().number(exists + " and " + PROXIED + " limit 1", service) == 0;
+        return sql.number(exists + " limit 1", service) == 1
+                && patient().sql.number(exists + " and " + PROXIED + " limit 1", service) == 0;
     }
 
     /** Returns a sample of the gids that began on an upstream in a period. IDs are hashes, so their order is unbiased. */
     public List<String> gids(String upstream, long from, long to, int limit) {
         // Ordering by the bare key would let the database scan the whole table through its primary index.
-        return rows("select gid from holdfast_journal where service = ? and " + ALL_STATES
+        return sql.rows("select gid from holdfast_journal where service = ? and " + ALL_STATES
                 + " and upstream = ? and began_at_millis > ? and began_at_millis <= ? order by reverse(id) limit "
                 + limit,
                 row -> row.getString(1), service, upstream, from, to);
@@ -250,7 +203,7 @@ public final class Evidence {
 
     /** Counts the TCC and XA transactions that the proxy prepared in a period, and that committed although it saw no submit. */
     public long submittedDirectly(long from, long to) {
-        return number(
+        return sql.number(
                 "select count(*) from holdfast_journal where service = ? and state = 'COMMITTED' and told = 'later'"
                         + " and facts in (?, ?, ?, ?) and settled is null and began_at_millis > ? and began_at_millis <= ?",
                 service, Side.CLASS_PREFIX + "tcc", Side.CLASS_PREFIX + "xa", Side.CLASS_PREFIX + "tcc+wait",
@@ -259,8 +212,8 @@ public final class Evidence {
 
     /** How many requests came without the library since then. A takeover enters its rows when it runs, so they do not count. */
     public long adopted(long from) {
-        return number("select count(*) from holdfast_journal where service = ? and " + ALL_STATES
-                + " and began_at_millis > ? and instance = '" + Adopted.INSTANCE
+        return sql.number("select count(*) from holdfast_journal where service = ? and " + ALL_STATES
+                + " and began_at_millis > ? and instance = '" + Journal.ADOPTED
                 + "' and taken is null and left_upstream is null", service, from);
     }
 
@@ -273,20 +226,20 @@ public final class Evidence {
 
     /** How many rows wait for a person. */
     public Mismatches mismatches(String upstream) {
-        return rows("select count(*), coalesce(sum(case when upstream = ? and left_upstream is null"
+        return sql.rows("select count(*), coalesce(sum(case when upstream = ? and left_upstream is null"
                 + " or left_upstream = ? then 1 else 0 end), 0) from holdfast_journal where service = ? and " + WAITING,
                 row -> new Mismatches(row.getLong(1), row.getLong(2)), upstream, upstream, service).getFirst();
     }
 
     /** Rows that wait for a person. */
     public List<OpenRow> problems(int most) {
-        return rows(ROW.formatted(database.now()) + "and " + WAITING + " order by began_at_millis limit " + most,
+        return sql.rows(ROW.formatted(database.now()) + "and " + WAITING + " order by began_at_millis limit " + most,
                 Evidence::row, service);
     }
 
     /** Rows that are open, the oldest first. */
     public List<OpenRow> open(int most) {
-        return rows("select * from (" + eachState(OPEN, ROW.formatted(database.now()) + "and taken is null", "", most)
+        return sql.rows("select * from (" + eachState(OPEN, ROW.formatted(database.now()) + "and taken is null", "", most)
                 + ") oldest order by age desc limit " + most, Evidence::row,
                 OPEN.stream().map(state -> service)
                         .toArray());
@@ -295,21 +248,20 @@ public final class Evidence {
     /** Open rows of each upstream. */
     public Map<String, Long> openByUpstream() {
         Map<String, Long> open = new TreeMap<>();
-        rows("select upstream, count(*) from holdfast_journal where service = ? and " + in(OPEN)
+        sql.rows("select upstream, count(*) from holdfast_journal where service = ? and " + in(OPEN)
                 + " group by upstream", row -> open.put(row.getString(1), row.getLong(2)), service);
         return open;
     }
 
     /** The gids of requests that a takeover has begun to move from an upstream. Without the index on {@code taken}, it reads every row. */
     public List<String> taken(String upstream) {
-        return patient().rows("select gid from holdfast_journal where service = ? and taken is not null"
+        return patient().sql.rows("select gid from holdfast_journal where service = ? and taken is not null"
                 + " and upstream = ?", row -> row.getString(1), service, upstream);
     }
 
     /** The row with an id; null if there is none. */
     public @Nullable OpenRow find(String id) {
-        List<OpenRow> rows = rows(ROW.formatted(database.now()) + "and id = ?", Evidence::row, service, id);
-        return rows.isEmpty() ? null : rows.getFirst();
+        return sql.first(ROW.formatted(database.now()) + "and id = ?", Evidence::row, service, id).orElse(null);
     }
 
     /** Those of the ids that have a row. */
@@ -318,7 +270,7 @@ public final class Evidence {
         parameters.addAll(ids);
         return ids.isEmpty()
                 ? List.of()
-                : rows(ROW.formatted(database.now()) + "and id in (?" + ", ?".repeat(ids.size() - 1) + ")",
+                : sql.rows(ROW.formatted(database.now()) + "and id in (?" + ", ?".repeat(ids.size() - 1) + ")",
                         Evidence::row, parameters.toArray());
     }
 
@@ -332,21 +284,21 @@ public final class Evidence {
      * How long after a change the last request was fixed by older rules, in milliseconds. Negative if none has come by the new ones yet.
      */
     public long switchMillis(long revision, long changedAt) {
-        long byNew = number("select count(*) from (select 1 as one from holdfast_journal where service = ? and "
+        long byNew = sql.number("select count(*) from (select 1 as one from holdfast_journal where service = ? and "
                 + ALL_STATES + " and began_at_millis >= ? and rules >= ? limit 1) found", service, changedAt - 1_000,
                 revision);
         if (byNew == 0) {
             return -1;
         }
-        long last = number("select coalesce(max(began_at_millis), 0) from holdfast_journal where service = ? and "
+        long last = sql.number("select coalesce(max(began_at_millis), 0) from holdfast_journal where service = ? and "
                 + ALL_STATES + " and began_at_millis >= ? and began_at_millis < ? and rules < ? and instance <> '"
-                + Adopted.INSTANCE + "'", service, changedAt, changedAt + SWITCH_MILLIS, revision);
+                + Journal.ADOPTED + "'", service, changedAt, changedAt + SWITCH_MILLIS, revision);
         return Math.max(0, last - changedAt);
     }
 
     /** What the guards remember. */
     public GuardMark guard() {
-        List<GuardMark> marks = rows("select " + database.now() + " - seen_at_millis, " + database.now()
+        List<GuardMark> marks = sql.rows("select " + database.now() + " - seen_at_millis, " + database.now()
                 + " - good_since_millis, coalesce(said, '') from holdfast_guard where service = ?",
                 row -> new GuardMark(row.getLong(1), row.getLong(2), row.getString(3)), service);
         return marks.isEmpty() ? GuardMark.NONE : marks.getFirst();
@@ -357,7 +309,7 @@ public final class Evidence {
 
     /** The flows that came without the library since the move began. */
     public List<Flow> flowsWithoutLibrary() {
-        return rows("select flow, " + database.now() + " - last_at_millis from holdfast_flows where service = ?"
+        return sql.rows("select flow, " + database.now() + " - last_at_millis from holdfast_flows where service = ?"
                 + " and last_at_millis >= (select min(changed_at_millis) from holdfast_rules where service = ?)"
                 + " order by flow", row -> new Flow(row.getString(1), row.getLong(2)), service, service);
     }

@@ -1,6 +1,6 @@
 package io.holdfast.move.data;
 
-import io.holdfast.router.journal.RowState;
+import io.holdfast.router.internal.journal.RowState;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,10 +1,11 @@
 package io.holdfast.move.data;
 
-import io.holdfast.router.journal.Database;
+import io.holdfast.router.internal.journal.Database;
+import io.holdfast.router.internal.journal.Journal;
+import io.holdfast.router.internal.journal.RowState;
+import io.holdfast.router.internal.journal.Statements;
 import io.holdfast.router.journal.JournalException;
-import io.holdfast.router.journal.RowState;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -15,7 +16,6 @@ import java.util.Objects;
 /** Writes what the check and the guard find. Each change holds only if the row is still as it was. Thread-safe. */
 public final class Records {
 
-    private static final Duration LIMIT = Duration.ofSeconds(30);
     private static final int MOST_AT_ONCE = 1_000;
     private static final int MAX_PROBLEM = 200;
     private static final int MAX_SAID = 1_000;
@@ -25,7 +25,7 @@ public final class Records {
      * Selects the entries whose client may still be waiting for an outcome. Without the entry, the library would run a retry under another
      * gid, whereas the proxy searches the engines. A single attempt that is pending is an ordinary asynchronous Saga.
      */
-    private static final String AWAITED = "coalesce(told, '') not in ('yes', 'no') and instance <> '" + Adopted.INSTANCE
+    private static final String AWAITED = "coalesce(told, '') not in ('yes', 'no') and instance <> '" + Journal.ADOPTED
             + "' and coalesce(facts, '') not like '" + Side.CLASS_PREFIX + "%'"
             + " and (coalesce(told, '') <> 'later' or attempts > 1 or left_upstream is not null)";
 
@@ -39,16 +39,7 @@ public final class Records {
 
     /** Runs an update with texts and numbers; returns how many rows it has changed. */
     public int update(String sql, Object... parameters) {
-        return database.within(LIMIT, connection -> update(connection, sql, parameters));
-    }
-
-    private static int update(Connection connection, String sql, Object... parameters) throws SQLException {
-        try (PreparedStatement update = connection.prepareStatement(sql)) {
-            for (int i = 0; i < parameters.length; i++) {
-                update.setObject(i + 1, parameters[i]);
-            }
-            return update.executeUpdate();
-        }
+        return new Statements(database, Statements.BACKGROUND_TIMEOUT).update(sql, parameters);
     }
 
     /** Closes a row with the decision of its engine, unless its client was told something meanwhile. */
@@ -56,12 +47,7 @@ public final class Records {
         update("update holdfast_journal set state = ?, problem = null where id = ? and upstream = ? and taken is null"
                 + " and state = ? and coalesce(told, '') = ? and coalesce(problem, '') = ?", state.name(), row.id(),
                 row.upstream(),
-                row.state().name(), told(row), Objects.requireNonNullElse(row.problem(), ""));
-    }
-
-    private static String told(OpenRow row) {
-        String told = row.told();
-        return told == null ? "" : told;
+                row.state().name(), Objects.requireNonNullElse(row.told(), ""), Objects.requireNonNullElse(row.problem(), ""));
     }
 
     /** Notes that a row was looked at without a verdict. */
@@ -77,7 +63,7 @@ public final class Records {
     /** Marks a row for manual review. Returns false if it is settled or being taken over. */
     public boolean problem(OpenRow row, String problem) {
         return update("update holdfast_journal set problem = ? where id = ? and settled is null and taken is null",
-                problem.length() > MAX_PROBLEM ? problem.substring(0, MAX_PROBLEM) : problem, row.id()) == 1;
+                Statements.truncated(problem, MAX_PROBLEM), row.id()) == 1;
     }
 
     /** Takes the call of {@link #problem} back. Returns whether the row still had it. */
@@ -86,16 +72,11 @@ public final class Records {
                 + " and state = ? and problem = ?", row.id(), row.state().name(), problem) == 1;
     }
 
-    /** Enters a request that came without the library. */
-    public void adopt(String id, String gid, String upstream) {
-        adopt(id, gid, upstream, 0);
-    }
-
     /** Enters a request that began so long ago, so that the gates count it in the window of its begin. */
     public void adopt(String id, String gid, String upstream, long agoMillis) {
         try {
             update("insert into holdfast_journal (id, service, gid, upstream, rules, instance, began_at_millis)"
-                    + " values (?, ?, ?, ?, 0, '" + Adopted.INSTANCE + "', " + database.now() + " - ?)", id, service,
+                    + " values (?, ?, ?, ?, 0, '" + Journal.ADOPTED + "', " + database.now() + " - ?)", id, service,
                     gid, upstream, agoMillis);
         } catch (JournalException e) {
             // Another guard was faster, or the next round tries again.
@@ -105,7 +86,7 @@ public final class Records {
     /** Notes that a transaction of this flow has begun at the old engine so long ago without the library. */
     public void flow(String flow, long agoMillis) {
         String at = database.now() + " - ?";
-        String text = flow.length() > MAX_FLOW ? flow.substring(0, MAX_FLOW) : flow;
+        String text = Statements.truncated(flow, MAX_FLOW);
         if (update("update holdfast_flows set last_at_millis = greatest(last_at_millis, " + at
                 + ") where service = ? and flow = ?", agoMillis, service, text) == 0) {
             try {
@@ -128,9 +109,7 @@ public final class Records {
                 "update holdfast_journal set settled = ?, taken = null, state = case when told = 'yes' then 'COMMITTED'"
                         + " when told = 'no' then 'ROLLED_BACK' else ? end"
                         + " where id = ? and service = ?",
-                reason.length() > MAX_SETTLED
-                        ? reason.substring(0, MAX_SETTLED)
-                        : reason,
+                Statements.truncated(reason, MAX_SETTLED),
                 (isCommitted ? RowState.COMMITTED : RowState.ROLLED_BACK).name(), id, service) == 1;
     }
 
@@ -147,7 +126,7 @@ public final class Records {
      */
     public void guard(String said) {
         String now = database.now();
-        String text = said.length() > MAX_SAID ? said.substring(0, MAX_SAID) : said;
+        String text = Statements.truncated(said, MAX_SAID);
         // Without a guard the gates were not judged.
         int changed = update("update holdfast_guard set good_since_millis = case when ? <> '' or " + now
                 + " - seen_at_millis > " + GuardMark.GONE_MILLIS + " then " + now
@@ -173,12 +152,12 @@ public final class Records {
 
     /** One state at a time, so that the index gives the order. */
     private int forget(Duration keep, RowState state) {
-        return database.within(LIMIT, connection -> {
+        return database.within(Statements.BACKGROUND_TIMEOUT, connection -> {
             connection.setAutoCommit(false);
             try {
-                long now = Evidence.rows(connection, LIMIT, "select " + database.now(), row -> row.getLong(1))
+                long now = Statements.rows(connection, "select " + database.now(), row -> row.getLong(1))
                         .getFirst();
-                List<Closed> old = Evidence.rows(connection, LIMIT, "select id, rules, upstream, coalesce(told, ''),"
+                List<Closed> old = Statements.rows(connection, "select id, rules, upstream, coalesce(told, ''),"
                         + " coalesce(reason, ''), " + Times.sql("took_millis") + " from holdfast_journal"
                         + " where service = ? and state = ? and problem is null and taken is null"
                         + (state == RowState.COMMITTED ? " and not (" + AWAITED + ")" : "")
@@ -189,7 +168,7 @@ public final class Records {
                 Map<Kind, Long> counts = new HashMap<>();
                 for (Closed row : old) {
                     counts.merge(row.kind(), 1L, Long::sum);
-                    update(connection, "delete from holdfast_journal where id = ?", row.id());
+                    Statements.update(connection, "delete from holdfast_journal where id = ?", row.id());
                 }
                 for (Map.Entry<Kind, Long> count : counts.entrySet()) {
                     add(connection, count.getKey(), count.getValue());
@@ -208,9 +187,9 @@ public final class Records {
     private void add(Connection connection, Kind kind, long rows) throws SQLException {
         Object[] key = {service, kind.rules(), kind.upstream(), kind.told(), kind.reason(), kind.under()};
         Object[] more = {rows, key[0], key[1], key[2], key[3], key[4], key[5]};
-        if (update(connection, "update holdfast_sums set requests = requests + ? where service = ? and rules = ?"
+        if (Statements.update(connection, "update holdfast_sums set requests = requests + ? where service = ? and rules = ?"
                 + " and upstream = ? and told = ? and reason = ? and under_millis = ?", more) == 0) {
-            update(connection, "insert into holdfast_sums (requests, service, rules, upstream, told, reason,"
+            Statements.update(connection, "insert into holdfast_sums (requests, service, rules, upstream, told, reason,"
                     + " under_millis) values (?, ?, ?, ?, ?, ?, ?)", more);
         }
     }

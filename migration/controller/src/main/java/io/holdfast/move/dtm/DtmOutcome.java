@@ -2,6 +2,7 @@ package io.holdfast.move.dtm;
 
 import com.fasterxml.jackson.databind.PropertyNamingStrategies.SnakeCaseStrategy;
 import com.fasterxml.jackson.databind.annotation.JsonNaming;
+import io.holdfast.router.internal.dtm.DtmTransaction;
 import java.time.Instant;
 import java.util.List;
 

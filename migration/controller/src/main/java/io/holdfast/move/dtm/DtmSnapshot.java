@@ -4,8 +4,11 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.holdfast.move.json.JsonCodec;
+import io.holdfast.router.engine.EngineException;
+import io.holdfast.router.internal.dtm.DtmClient;
+import io.holdfast.router.internal.dtm.DtmDetails;
+import io.holdfast.router.internal.dtm.Http;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.time.Instant;
 import java.util.Map;
 import java.util.UUID;
@@ -20,13 +23,19 @@ public record DtmSnapshot(Json json, long atMillis) {
     /** The response to {@code query}. */
     public record Json(JsonNode transaction, JsonNode branches) {}
 
+    /** Queries a transaction. */
+    public static DtmSnapshot of(DtmClient engine, String gid) throws EngineException {
+        Http.Answer response = engine.queryResponse(gid);
+        try {
+            return new DtmSnapshot(JsonCodec.read(response.text(), Json.class), response.atMillis());
+        } catch (IOException e) {
+            throw new EngineException("invalid response from " + engine.url() + ": " + e.getMessage(), e);
+        }
+    }
+
     /** Returns the typed fields. */
     public DtmDetails details() {
-        try {
-            return JsonCodec.read(JsonCodec.write(json), DtmDetails.class);
-        } catch (IOException e) {
-            throw new UncheckedIOException("invalid response to query: " + e.getMessage(), e);
-        }
+        return DtmDetails.of(JsonCodec.toMap(json));
     }
 
     /** Returns a copy with another status and rollback reason. */

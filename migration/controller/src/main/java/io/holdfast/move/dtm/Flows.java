@@ -1,6 +1,8 @@
 package io.holdfast.move.dtm;
 
 import io.holdfast.move.json.JsonCodec;
+import io.holdfast.router.internal.dtm.DtmDetails;
+import io.holdfast.router.internal.dtm.DtmTransaction;
 import java.io.IOException;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
@@ -26,8 +28,13 @@ public final class Flows {
     private Flows() {
     }
 
+    /** Returns the first step, which identifies the flow; empty if there is none. */
+    public static String of(DtmDetails found) {
+        return steps(found).stream().findFirst().orElse("");
+    }
+
     /** Returns the names of the forward steps, or the name of a workflow. */
-    static List<String> steps(DtmDetails found) {
+    public static List<String> steps(DtmDetails found) {
         if (found.transaction().transType().equals("workflow")) {
             return List.of(workflowName(found.transaction()));
         }
@@ -57,7 +64,7 @@ public final class Flows {
 
     /** Returns whether a transaction is the placeholder with which a router or controller has blocked an unused gid. */
     public static boolean isBlockedGid(DtmDetails found) {
-        return found.flow().endsWith("/api/dtmsvr/abort");
+        return Flows.of(found).endsWith("/api/dtmsvr/abort");
     }
 
     private static String name(String address) {

@@ -1,6 +1,8 @@
 package io.holdfast.move.dtm;
 
 import io.holdfast.router.engine.EngineException;
+import io.holdfast.router.internal.dtm.DtmClient;
+import io.holdfast.router.internal.dtm.DtmTransaction;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -34,8 +36,8 @@ public record GidExpiry(long seconds, boolean estimate) {
     }
 
     /** A finished transaction that dtm still has proves that it remembers gids for that long. */
-    private static long oldestSeconds(DtmClient.Timed<DtmClient.Page> page) {
-        return page.value().transactions().stream().filter(one -> !DtmTransaction.OPEN_STATUSES.contains(one.status()))
+    private static long oldestSeconds(DtmClient.Page page) {
+        return page.transactions().stream().filter(one -> !one.isOpen())
                 .flatMapToLong(one -> DtmTransaction.epochMillis(one.updateTime()).stream())
                 .map(ended -> (page.atMillis() - ended) / 1_000).max().orElse(0);
     }

@@ -1,5 +1,6 @@
 package io.holdfast.move.dtm;
 
+import io.holdfast.router.internal.dtm.DtmTransaction;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;

@@ -4,15 +4,14 @@ import io.holdfast.config.ConfigException;
 import io.holdfast.move.etcd.EtcdStatus.State;
 import io.holdfast.move.settings.Settings;
 import io.holdfast.router.internal.AvailabilityCheck;
-import io.holdfast.router.internal.EtcdValue;
-import io.holdfast.router.internal.GrpcRulesSource;
-import io.holdfast.router.internal.RulesFollower;
-import io.holdfast.router.internal.RulesFromEtcd;
-import io.holdfast.router.internal.RulesSource;
-import io.holdfast.router.journal.Database;
-import io.holdfast.router.journal.RulesTable;
+import io.holdfast.router.internal.etcd.EtcdValue;
+import io.holdfast.router.internal.etcd.Reading;
+import io.holdfast.router.internal.etcd.RulesFollower;
+import io.holdfast.router.internal.etcd.RulesFromEtcd;
+import io.holdfast.router.internal.etcd.RulesKey;
+import io.holdfast.router.internal.journal.Database;
+import io.holdfast.router.internal.journal.RulesTable;
 import io.holdfast.router.rules.Rules;
-import io.holdfast.router.source.Reading;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -43,7 +42,7 @@ public final class EtcdRules {
         this.settings = settings;
         this.address = settings.rules();
         this.database = database;
-        importer = new RulesFromEtcd(database, settings.service(), availability);
+        importer = new RulesFromEtcd(new RulesTable(database, settings.service()), availability);
     }
 
     /**
@@ -77,7 +76,7 @@ public final class EtcdRules {
                     .filter(EtcdStatus::differs)
                     .map(EtcdStatus::text);
         } catch (ExecutionException | TimeoutException e) {
-            return Optional.of("the key " + RulesSource.keyOf(settings.service())
+            return Optional.of("the key " + RulesKey.nameOf(settings.service())
                     + " in etcd may not show the active rules, because it could not be updated: "
                     + (e.getCause() == null ? "the request timed out" : e.getCause().getMessage()));
         } catch (InterruptedException e) {
@@ -98,7 +97,7 @@ public final class EtcdRules {
     }
 
     private EtcdStatus reconcile(String etcd) throws IOException {
-        try (GrpcRulesSource source = new GrpcRulesSource(etcd, settings.service())) {
+        try (RulesKey source = new RulesKey(etcd, settings.service())) {
             for (int copies = 0;; copies++) {
                 importer.synchronize(source);
                 Reading reading = source.read();
@@ -116,7 +115,7 @@ public final class EtcdRules {
         if (address == null) {
             return Optional.empty();
         }
-        try (RulesSource source = new GrpcRulesSource(address, settings.service())) {
+        try (RulesKey source = new RulesKey(address, settings.service())) {
             return Optional.of(statusOf(source.read()));
         } catch (IOException | IllegalArgumentException e) {
             return Optional.of(new EtcdStatus(State.UNREACHABLE, "etcd is unreachable: " + e.getMessage()));
@@ -126,7 +125,7 @@ public final class EtcdRules {
     private EtcdStatus statusOf(Reading reading) {
         String text = reading.value();
         if (text == null) {
-            String absent = "etcd has no key " + RulesSource.keyOf(settings.service());
+            String absent = "etcd has no key " + RulesKey.nameOf(settings.service());
             return importer.isDeletionPending(reading)
                     ? new EtcdStatus(State.INACTIVE,
                             absent + ". Its deletion rolls back all traffic as soon as the old engine"

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.annotation.Nulls;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonDeserializer;
@@ -17,6 +18,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 
 /**
  * Maps records to and from JSON. Reading ignores unknown fields, preserves the precision of numbers, and turns a missing or null string
@@ -76,6 +78,12 @@ public final class JsonCodec {
         } catch (JsonProcessingException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /** Converts a record into nested maps and lists. */
+    public static Map<String, Object> toMap(Record value) {
+        return MAPPER.convertValue(value, new TypeReference<>() {
+        });
     }
 
     /** Callers send IDs as numbers or objects too. Journal keys are hashes of this text, so its form must not change. */

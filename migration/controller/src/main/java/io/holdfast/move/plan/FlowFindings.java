@@ -1,11 +1,11 @@
 package io.holdfast.move.plan;
 
-import io.holdfast.move.dtm.DtmDetails;
 import io.holdfast.move.dtm.DtmSnapshot;
-import io.holdfast.move.dtm.DtmTransaction;
 import io.holdfast.move.route.StoredKeys;
 import io.holdfast.move.settings.KeySource;
 import io.holdfast.move.settings.Keys;
+import io.holdfast.router.internal.dtm.DtmDetails;
+import io.holdfast.router.internal.dtm.DtmTransaction;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -28,7 +28,7 @@ public record FlowFindings(List<String> missingKeys, long unfinished, @Nullable 
                 Map.of("key", keys.key(), "merchant", keys.merchant(), "domain", keys.domain()));
         sources.values().removeIf(key -> key.isEmpty() || stored.maySupply(key));
         DtmTransaction transaction = details.transaction();
-        if (!DtmTransaction.OPEN_STATUSES.contains(transaction.status())) {
+        if (!transaction.isOpen()) {
             return new FlowFindings(List.copyOf(sources.keySet()), 0, null);
         }
         long age = snapshot.atMillis() - transaction.begunMillis().orElse(snapshot.atMillis());

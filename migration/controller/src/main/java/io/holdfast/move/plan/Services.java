@@ -1,10 +1,9 @@
 package io.holdfast.move.plan;
 
 import io.holdfast.api.internal.ServiceAddress;
-import io.holdfast.move.json.JsonCodec;
-import io.holdfast.move.json.Responses;
+import io.holdfast.move.dtm.MigrationApi;
 import io.holdfast.router.engine.EngineException;
-import io.holdfast.router.engine.Http;
+import io.holdfast.router.internal.dtm.Http;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -12,20 +11,13 @@ import java.util.TreeMap;
 /** Collects the services that participant addresses name, and finds those that Holdfast cannot resolve. Not thread-safe. */
 public final class Services {
 
-    /** The most addresses that the server checks in one request. */
-    private static final int MAX_SERVICES = 1_000;
-
-    record Response(List<Unresolved> unresolved) {}
-
-    record Unresolved(String address, String message) {}
-
     /** One address for each service. */
     private final Map<String, String> addresses = new TreeMap<>();
 
     /** Ignores addresses that name no service. */
     public void add(String address) {
         ServiceAddress service = ServiceAddress.tryParse(address);
-        if (service != null && addresses.size() < MAX_SERVICES) {
+        if (service != null && addresses.size() < MigrationApi.MAX_ADDRESSES) {
             List<String> clusters = service.parameters("clusters").toList();
             addresses.putIfAbsent(service.target() + (clusters.isEmpty() ? "" : " in " + clusters), address);
         }
@@ -38,8 +30,7 @@ public final class Services {
     }
 
     private Map<String, String> query(Http holdfast) throws EngineException {
-        List<Unresolved> found = Responses.read(holdfast, holdfast.postJson("/api/v1/migration/addresses",
-                JsonCodec.write(Map.of("addresses", addresses.values()))), Response.class).unresolved();
+        List<MigrationApi.Rejection> found = new MigrationApi(holdfast).unresolvedAddresses(addresses.values());
         Map<String, String> reasons = new TreeMap<>();
         addresses.forEach((service, address) -> found.stream().filter(one -> one.address().equals(address))
                 .forEach(one -> reasons.put(service, one.message())));

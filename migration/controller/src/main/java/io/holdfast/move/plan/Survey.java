@@ -2,13 +2,15 @@ package io.holdfast.move.plan;
 
 import io.holdfast.api.Ids;
 import io.holdfast.move.check.RecentTransactions;
-import io.holdfast.move.dtm.DtmClient;
-import io.holdfast.move.dtm.DtmDetails;
 import io.holdfast.move.dtm.DtmSnapshot;
-import io.holdfast.move.dtm.DtmTransaction;
 import io.holdfast.move.dtm.Flows;
+import io.holdfast.move.dtm.MigrationApi;
 import io.holdfast.move.settings.Keys;
 import io.holdfast.router.engine.EngineException;
+import io.holdfast.router.internal.dtm.DtmClient;
+import io.holdfast.router.internal.dtm.DtmDetails;
+import io.holdfast.router.internal.dtm.DtmTransaction;
+import io.holdfast.router.internal.dtm.HiddenBranches;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
@@ -79,7 +81,7 @@ public final class Survey {
             // A dry run names only the first problem of a transaction.
             Map<String, String> addresses = target == null
                     ? Map.of()
-                    : target.rejectedAddresses(
+                    : new MigrationApi(target).rejectedAddresses(
                             results.stream().filter(one -> one.rejection().isPresent())
                                     .flatMap(one -> one.details().addresses().stream()).toList());
             results.forEach(result -> collect(result, addresses));
@@ -100,7 +102,7 @@ public final class Survey {
     }
 
     private Optional<Inspected> inspectOnce(String gid) throws EngineException {
-        DtmSnapshot snapshot = source.snapshot(gid);
+        DtmSnapshot snapshot = DtmSnapshot.of(source, gid);
         DtmDetails details = snapshot.details();
         if (!details.isKnown() || Flows.isBlockedGid(details)) {
             return Optional.empty();
@@ -111,24 +113,24 @@ public final class Survey {
     }
 
     private Optional<String> rejection(DtmSnapshot snapshot, DtmDetails details) throws EngineException {
-        if (target == null || details.flow().equals(Flows.UNNAMED_WORKFLOW)) {
+        if (target == null || Flows.of(details).equals(Flows.UNNAMED_WORKFLOW)) {
             return Optional.empty();
         }
         String gidProblem = Ids.gidProblem(details.transaction().gid());
         if (!gidProblem.isEmpty()) {
             return Optional.of("its gid " + gidProblem);
         }
-        Optional<String> rejection = target.importRejection(snapshot.restarted());
+        Optional<String> rejection = new MigrationApi(target).importRejection(snapshot.restarted());
         // Missing branches are a fault of dtm's store, not of the flow.
-        return rejection.isPresent() && source.hidingGid(details).isPresent()
-                ? target.rejectedAddresses(details.addresses()).values().stream().findFirst()
+        return rejection.isPresent() && new HiddenBranches(source).hidingGid(details).isPresent()
+                ? new MigrationApi(target).rejectedAddresses(details.addresses()).values().stream().findFirst()
                 : rejection;
     }
 
     private void collect(Inspected result, Map<String, String> rejectedAddresses) {
         DtmDetails details = result.details();
         String gid = details.transaction().gid();
-        String flow = details.transaction().transType() + " " + String.join(" ", details.paths());
+        String flow = details.transaction().transType() + " " + String.join(" ", Flows.steps(details));
         count(flows, flow, gid, flow);
         findings.merge(flows.containsKey(flow) ? flow : OTHERS, result.findings(), FlowFindings::plus);
         usesGrpc |= result.isGrpc();

@@ -57,7 +57,7 @@ public final class Report {
         List<Result> results = new ArrayList<>();
         for (Figure figure : FIGURES) {
             String sql = figure.sql().replace(SERVICE, service.replace("'", "''"));
-            results.add(new Result(figure.name(), evidence.rows(sql, Report::columns), sql));
+            results.add(new Result(figure.name(), evidence.sql().rows(sql, Report::columns), sql));
         }
         return JsonCodec.write(new Document(service, evidence.now(), results));
     }

@@ -1,8 +1,8 @@
 package io.holdfast.move.route;
 
 import com.linecorp.armeria.common.HttpStatus;
-import io.holdfast.move.dtm.DtmDetails;
 import io.holdfast.router.engine.EngineException;
+import io.holdfast.router.internal.dtm.DtmDetails;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.regex.Pattern;

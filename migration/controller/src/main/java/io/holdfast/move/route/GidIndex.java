@@ -3,13 +3,13 @@ package io.holdfast.move.route;
 import io.holdfast.move.check.DirectTransactions;
 import io.holdfast.move.check.RecentTransactions;
 import io.holdfast.move.data.Completion;
-import io.holdfast.move.data.Evidence;
-import io.holdfast.move.dtm.DtmTransaction;
 import io.holdfast.protocol.dtm.DtmIds;
 import io.holdfast.router.engine.EngineException;
-import io.holdfast.router.journal.Database;
+import io.holdfast.router.internal.dtm.DtmTransaction;
+import io.holdfast.router.internal.journal.Database;
+import io.holdfast.router.internal.journal.JournalId;
+import io.holdfast.router.internal.journal.Statements;
 import io.holdfast.router.journal.JournalException;
-import io.holdfast.router.journal.JournalId;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -66,7 +66,7 @@ final class GidIndex implements AutoCloseable {
     private final Upstream upstream;
     private final String source;
     private final Leases leases;
-    private final Evidence evidence;
+    private final Statements background;
     private final UnscannedGids unscanned;
     private final Duration keep;
     private final CountDownLatch attempted = new CountDownLatch(1);
@@ -76,7 +76,7 @@ final class GidIndex implements AutoCloseable {
 
     /** @param keep the retention period of the journal; a gid must be indexed before its entry expires */
     GidIndex(Database database, Leases leases, String service, Upstream upstream, Duration keep) {
-        quick = new Statements(database, Database.PATIENCE);
+        quick = new Statements(database);
         bulk = new Statements(database, BULK_TIMEOUT);
         now = database.now();
         this.service = service;
@@ -84,7 +84,7 @@ final class GidIndex implements AutoCloseable {
         source = JournalId.hash(service + "\n" + upstream.name());
         this.leases = leases;
         this.keep = keep;
-        evidence = new Evidence(database, service);
+        background = new Statements(database, Statements.BACKGROUND_TIMEOUT);
         unscanned = new UnscannedGids(quick, service, upstream.name());
         Thread.ofVirtual().name("holdfast-gid-index").start(this::run);
     }
@@ -119,9 +119,9 @@ final class GidIndex implements AutoCloseable {
     }
 
     private Optional<Coverage> coverage() {
-        return evidence.rows("select covered_to_millis, unsafe_until_millis, " + now + " from holdfast_gid_scans"
+        return background.first("select covered_to_millis, unsafe_until_millis, " + now + " from holdfast_gid_scans"
                 + " where source = ? and covered_to_millis is not null",
-                row -> new Coverage(row.getLong(1), row.getLong(2), row.getLong(3)), source).stream().findFirst();
+                row -> new Coverage(row.getLong(1), row.getLong(2), row.getLong(3)), source);
     }
 
     private boolean provesAbsence(Coverage coverage, Phase phase) {
@@ -261,14 +261,10 @@ final class GidIndex implements AutoCloseable {
     */
     private int scan() throws EngineException {
         boolean isFull = leases.tryAcquire("full scan\n" + source, keep);
-        long startMillis = (long) Double.parseDouble(quick.column("select " + now).iterator().next());
-        long ageMillis = Long.MAX_VALUE;
-        if (!isFull) {
-            ageMillis = quick.column(
-                    "select covered_to_millis from holdfast_gid_scans where source = ? and covered_to_millis is not null",
-                    source).stream().map(covered -> startMillis - Long.parseLong(covered) + OVERLAP_MILLIS).findFirst()
-                    .orElse(ageMillis);
-        }
+        long startMillis = quick.nowMillis();
+        long ageMillis = isFull
+                ? Long.MAX_VALUE
+                : coverage().map(last -> startMillis - last.coveredTo() + OVERLAP_MILLIS).orElse(Long.MAX_VALUE);
         RecentTransactions pages = new RecentTransactions(upstream.client(), ageMillis);
         int count = 0;
         while (pages.hasNext()) {
@@ -282,7 +278,7 @@ final class GidIndex implements AutoCloseable {
                 distrustUntil(startMillis);
             }
             DirectTransactions
-                    .among(page.stream().filter(one -> pages.ageMillis(one) < QUIET_MILLIS).toList(), evidence)
+                    .among(page.stream().filter(one -> pages.ageMillis(one) < QUIET_MILLIS).toList(), background)
                     .stream().mapToLong(pages::ageMillis).min()
                     .ifPresent(age -> distrustUntil(startMillis - age + QUIET_MILLIS));
             add(page.stream().map(one -> foldedId(one.gid())).distinct().toList(), startMillis, isFull);

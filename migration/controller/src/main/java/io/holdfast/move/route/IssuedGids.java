@@ -1,6 +1,6 @@
 package io.holdfast.move.route;
 
-import io.holdfast.router.journal.JournalId;
+import io.holdfast.router.internal.journal.JournalId;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;

@@ -1,8 +1,8 @@
 package io.holdfast.move.route;
 
-import io.holdfast.router.journal.Database;
-import io.holdfast.router.journal.JournalException;
-import io.holdfast.router.journal.JournalId;
+import io.holdfast.router.internal.journal.Database;
+import io.holdfast.router.internal.journal.JournalId;
+import io.holdfast.router.internal.journal.Statements;
 import java.time.Duration;
 
 /** Expiring locks that all instances of the proxy share, by the database's clock. Thread-safe. */
@@ -15,7 +15,7 @@ final class Leases {
     private volatile boolean isPrepared;
 
     Leases(Database database) {
-        sql = new Statements(database, Database.PATIENCE);
+        sql = new Statements(database);
         now = database.now();
     }
 
@@ -34,15 +34,8 @@ final class Leases {
                     "update holdfast_leases set until_millis = " + now + " + ? where id = ? and until_millis < " + now,
                     duration.toMillis(), id) == 1;
         }
-        try {
-            return sql.update("insert into holdfast_leases (id, until_millis) values (?, " + now + " + ?)", id,
-                    duration.toMillis()) == 1;
-        } catch (JournalException e) {
-            if (exists(id)) {
-                return false;
-            }
-            throw e;
-        }
+        return sql.insertIfAbsent("insert into holdfast_leases (id, until_millis) values (?, " + now + " + ?)", id,
+                duration.toMillis());
     }
 
     boolean isHeld(String name) {

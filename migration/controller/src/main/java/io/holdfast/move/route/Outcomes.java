@@ -2,11 +2,11 @@ package io.holdfast.move.route;
 
 import io.holdfast.protocol.dtm.DtmProblem;
 import io.holdfast.router.Told;
-import io.holdfast.router.journal.Journal;
+import io.holdfast.router.internal.journal.Journal;
+import io.holdfast.router.internal.journal.Note;
+import io.holdfast.router.internal.journal.Notes;
+import io.holdfast.router.internal.journal.Row;
 import io.holdfast.router.journal.JournalException;
-import io.holdfast.router.journal.Note;
-import io.holdfast.router.journal.Notes;
-import io.holdfast.router.journal.Row;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;

@@ -3,16 +3,16 @@ package io.holdfast.move.route;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.holdfast.discovery.NameUse;
 import io.holdfast.move.data.Completion;
-import io.holdfast.move.data.Evidence;
 import io.holdfast.move.settings.Settings;
 import io.holdfast.protocol.dtm.DtmIds;
-import io.holdfast.router.internal.CurrentRules;
-import io.holdfast.router.journal.Database;
-import io.holdfast.router.journal.Journal;
+import io.holdfast.router.internal.journal.CurrentRules;
+import io.holdfast.router.internal.journal.Database;
+import io.holdfast.router.internal.journal.Journal;
+import io.holdfast.router.internal.journal.JournalId;
+import io.holdfast.router.internal.journal.Row;
+import io.holdfast.router.internal.journal.RulesTable;
+import io.holdfast.router.internal.journal.Statements;
 import io.holdfast.router.journal.JournalException;
-import io.holdfast.router.journal.JournalId;
-import io.holdfast.router.journal.Row;
-import io.holdfast.router.journal.RulesTable;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -30,7 +30,6 @@ final class Placement {
     private final Journal journal;
     private final Statements statements;
     private final CurrentRules rules;
-    private final Evidence evidence;
     private volatile Phase lastPhase = new Phase(0, false, null);
     private final GidLookup lookup;
     private final IssuedGids issued;
@@ -42,9 +41,8 @@ final class Placement {
         this.settings = settings;
         this.upstreams = upstreams;
         this.journal = journal;
-        this.statements = new Statements(database, Database.PATIENCE);
+        this.statements = new Statements(database);
         this.rules = new CurrentRules(new RulesTable(database, settings.service()), Set.copyOf(settings.upstreams()));
-        this.evidence = new Evidence(database, settings.service());
         this.lookup = lookup;
         this.issued = issued;
         this.topics = topics;
@@ -66,7 +64,7 @@ final class Placement {
                 target = !maySplit(phase().isDrained()) && topics.allows(call, chosen, phase()) ? chosen : old;
                 owner = search(call.gid(), target);
             } catch (Unroutable e) {
-                Row known = entry(gid);
+                Row known = journal.findByGid(gid);
                 if (known == null) {
                     rules.readAfter(now.seen());
                     if (rules.now().seen() == now.seen()) {
@@ -101,7 +99,7 @@ final class Placement {
     /** Returns the route of an existing transaction; null if no engine has it. */
     @Nullable
     Route find(Call call) throws Unroutable {
-        Row row = entry(journalGid(call));
+        Row row = journal.findByGid(journalGid(call));
         if (row != null) {
             return routeOf(row);
         }
@@ -111,7 +109,7 @@ final class Placement {
 
     /** Throws if a takeover has begun since the route was read: dtm reports a transaction that was stopped for it as failed. */
     void requireUnchanged(Call call, Route route) throws Unroutable {
-        Row row = entry(call.gid());
+        Row row = journal.findByGid(call.gid());
         if (row != null && !routeOf(row).upstream().equals(route.upstream())) {
             throw beingTransferred();
         }
@@ -154,7 +152,7 @@ final class Placement {
         if (phase.revision() != now.seen()) {
             boolean isDrained = !named(now.rules().fallback()).equals(upstreams.getFirst());
             phase = new Phase(now.seen(), isDrained,
-                    isDrained ? Completion.read(evidence).orElse(null) : null);
+                    isDrained ? Completion.read(statements.database(), settings.service()).orElse(null) : null);
             lastPhase = phase;
         }
         return phase;
@@ -220,14 +218,9 @@ final class Placement {
     /** An entry that an earlier version recorded with the characters that dtm strips keeps its route. */
     private String journalGid(Call call) {
         String given = call.field("gid").asText();
-        return !given.equals(call.gid()) && DtmIds.stripped(given).equals(call.gid()) && entry(given) != null
+        return !given.equals(call.gid()) && DtmIds.stripped(given).equals(call.gid()) && journal.findByGid(given) != null
                 ? given
                 : call.gid();
-    }
-
-    private @Nullable Row entry(String gid) {
-        Row row = journal.find(JournalId.ofGid(gid));
-        return row != null && row.gid().equals(gid) ? row : null;
     }
 
     private Route routeOf(Row row) throws Unroutable {

@@ -11,12 +11,13 @@ import io.holdfast.move.json.JsonCodec;
 import io.holdfast.router.Request;
 import io.holdfast.router.Router;
 import io.holdfast.router.Told;
-import io.holdfast.router.journal.Database;
-import io.holdfast.router.journal.Journal;
+import io.holdfast.router.internal.journal.Database;
+import io.holdfast.router.internal.journal.Journal;
+import io.holdfast.router.internal.journal.JournalId;
+import io.holdfast.router.internal.journal.Note;
+import io.holdfast.router.internal.journal.Row;
+import io.holdfast.router.internal.journal.Statements;
 import io.holdfast.router.journal.JournalException;
-import io.holdfast.router.journal.JournalId;
-import io.holdfast.router.journal.Note;
-import io.holdfast.router.journal.Row;
 import java.io.IOException;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
@@ -53,7 +54,7 @@ final class RoutingApi {
         this.service = service;
         this.router = router;
         this.journal = journal;
-        this.statements = new Statements(database, Database.PATIENCE);
+        this.statements = new Statements(database);
     }
 
     AggregatedHttpResponse serve(String path, AggregatedHttpRequest request) {
@@ -104,8 +105,8 @@ final class RoutingApi {
         String gid = URLDecoder.decode(
                 path.substring(start, Math.max(start, path.length() - TOLD.length())).replace("+", "%2B"),
                 StandardCharsets.UTF_8);
-        Row row = journal.find(JournalId.ofGid(gid));
-        if (row == null || !row.gid().equals(gid)) {
+        Row row = journal.findByGid(gid);
+        if (row == null) {
             return error(404, "the journal has no request " + gid);
         }
         String word = fields.text("told");

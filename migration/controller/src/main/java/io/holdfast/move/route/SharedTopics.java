@@ -1,7 +1,7 @@
 package io.holdfast.move.route;
 
 import io.holdfast.move.topics.Topics;
-import io.holdfast.router.journal.Database;
+import io.holdfast.router.internal.journal.Database;
 
 /** Records in the journal's database which topics the new engine has had. Thread-safe. */
 public final class SharedTopics implements Topics.Ledger {

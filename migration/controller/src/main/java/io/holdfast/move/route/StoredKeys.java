@@ -6,10 +6,10 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.linecorp.armeria.common.AggregatedHttpRequest;
 import com.linecorp.armeria.common.HttpMethod;
-import io.holdfast.move.dtm.DtmDetails;
 import io.holdfast.move.dtm.DtmSnapshot;
 import io.holdfast.move.settings.KeySource;
 import io.holdfast.protocol.dtm.DtmBody;
+import io.holdfast.router.internal.dtm.DtmDetails;
 import java.util.Base64;
 import java.util.List;
 

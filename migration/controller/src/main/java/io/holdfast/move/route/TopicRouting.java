@@ -1,10 +1,10 @@
 package io.holdfast.move.route;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.holdfast.move.dtm.DtmSubscriber;
 import io.holdfast.move.topics.Topics;
 import io.holdfast.move.topics.Topics.Difference;
 import io.holdfast.router.engine.EngineException;
+import io.holdfast.router.internal.dtm.DtmSubscriber;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,8 @@
 package io.holdfast.move.route;
 
 import io.holdfast.protocol.dtm.DtmIds;
-import io.holdfast.router.journal.RowState;
+import io.holdfast.router.internal.journal.RowState;
+import io.holdfast.router.internal.journal.Statements;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -9,7 +10,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /** The gids that were pinned to an unresponsive engine since its last scan. The journal finds them only by their exact spelling. Thread-safe. */
-@SuppressWarnings("deprecation") // uses the router's implementation types
 final class UnscannedGids {
 
     private static final long CACHE_NANOS = TimeUnit.SECONDS.toNanos(10);

@@ -3,9 +3,9 @@ package io.holdfast.move.route;
 import com.linecorp.armeria.client.ClientFactory;
 import com.linecorp.armeria.client.ClientFactoryBuilder;
 import com.linecorp.armeria.common.AggregatedHttpRequest;
-import io.holdfast.move.dtm.DtmClient;
 import io.holdfast.move.settings.EngineAccess;
 import io.holdfast.move.settings.UpstreamSettings;
+import io.holdfast.router.internal.dtm.DtmClient;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
@@ -81,7 +81,7 @@ public final class Upstream implements AutoCloseable {
     }
 
     DtmClient client() {
-        return new DtmClient(access.http(), List.of());
+        return new DtmClient(access.http());
     }
 
     /**

@@ -24,7 +24,7 @@ final class WorkflowResults {
                 return reply.response();
             }
             progress.getTransactionBuilder()
-                    .setResult(upstream.client().snapshot(call.gid()).json().transaction().path("result").asText());
+                    .setResult(upstream.client().query(call.gid()).transaction().result());
             return GrpcFrames.response(progress.build().toByteArray());
         } catch (IOException | EngineException e) {
             throw new Unroutable("cannot read the workflow's result from " + upstream.name() + "; retry later");

@@ -3,7 +3,7 @@ package io.holdfast.move.settings;
 import io.holdfast.config.ConfigException;
 import io.holdfast.config.tls.Trust;
 import io.holdfast.router.engine.Engine;
-import io.holdfast.router.engine.Http;
+import io.holdfast.router.internal.dtm.Http;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;

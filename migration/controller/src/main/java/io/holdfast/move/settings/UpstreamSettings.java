@@ -1,7 +1,7 @@
 package io.holdfast.move.settings;
 
 import io.holdfast.api.Mode;
-import io.holdfast.router.engine.Http;
+import io.holdfast.router.internal.dtm.Http;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -2,11 +2,13 @@ package io.holdfast.move.takeover;
 
 import io.holdfast.move.check.DirectTransactions;
 import io.holdfast.move.check.RecentTransactions;
-import io.holdfast.move.dtm.DtmClient;
-import io.holdfast.move.dtm.DtmTransaction;
 import io.holdfast.move.dtm.Flows;
 import io.holdfast.router.engine.EngineException;
+import io.holdfast.router.internal.dtm.DtmClient;
+import io.holdfast.router.internal.dtm.DtmDetails;
+import io.holdfast.router.internal.dtm.DtmTransaction;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -18,13 +20,15 @@ final class DirectCallers {
     private static final long VALID_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final DtmClient dtm;
+    private final List<String> flows;
     private final TakeoverJournal journal;
     private final Map<String, String> gidByFlow = new HashMap<>();
     private @Nullable String gidOfService;
     private long scannedNanos = System.nanoTime() - VALID_NANOS;
 
-    DirectCallers(DtmClient dtm, TakeoverJournal journal) {
+    DirectCallers(DtmClient dtm, List<String> flows, TakeoverJournal journal) {
         this.dtm = dtm;
+        this.flows = flows;
         this.journal = journal;
     }
 
@@ -35,7 +39,7 @@ final class DirectCallers {
             scannedNanos = System.nanoTime();
         }
         return Optional.ofNullable(gidOfService)
-                .or(() -> Optional.ofNullable(gidByFlow.get(transaction.details().flow())))
+                .or(() -> Optional.ofNullable(gidByFlow.get(Flows.of(transaction.details()))))
                 .or(() -> Optional.ofNullable(transaction.isWorkflow() ? gidByFlow.get(Flows.UNNAMED_WORKFLOW) : null));
     }
 
@@ -45,11 +49,12 @@ final class DirectCallers {
         RecentTransactions pages = new RecentTransactions(dtm, DirectTransactions.QUIET_PERIOD.toMillis());
         while (pages.hasNext()) {
             for (DtmTransaction direct : journal.direct(pages.next())) {
-                if (dtm.belongsToService(direct.gid())) {
+                DtmDetails details = dtm.query(direct.gid());
+                if (Flows.match(details, flows)) {
                     gidOfService = direct.gid();
                     return;
                 }
-                gidByFlow.put(dtm.query(direct.gid()).flow(), direct.gid());
+                gidByFlow.put(Flows.of(details), direct.gid());
             }
         }
     }

@@ -1,9 +1,11 @@
 package io.holdfast.move.takeover;
 
-import io.holdfast.move.dtm.DtmClient;
-import io.holdfast.move.dtm.DtmRequest;
 import io.holdfast.move.dtm.DtmSnapshot;
+import io.holdfast.move.dtm.Flows;
+import io.holdfast.move.dtm.MigrationApi;
 import io.holdfast.router.engine.EngineException;
+import io.holdfast.router.internal.dtm.DtmClient;
+import io.holdfast.router.internal.dtm.HiddenBranches;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -45,18 +47,11 @@ public final class Takeover {
     /**
      * The facts that dtm's API does not expose, as confirmed by the operator.
      *
+     * @param callersMoved   whether all callers have stopped using dtm directly
      * @param requestTimeout the server's {@code RequestTimeout}; null if unknown
      * @param stopped        gids that dtm did not continue after an interrupted takeover had copied them
      */
-    public record Confirmed(Callers callers, @Nullable Duration requestTimeout, Set<String> stopped) {}
-
-    /** Whether all callers have stopped using dtm directly. */
-    public enum Callers {
-        UNKNOWN,
-        /** The default of {@code move takeover}. It does not cover workflows, whose clients always return to their server. */
-        PRESUMED_MOVED,
-        MOVED
-    }
+    public record Confirmed(boolean callersMoved, @Nullable Duration requestTimeout, Set<String> stopped) {}
 
     /** An unfinished transaction, with its pending calls or the reason why it cannot be moved. */
     public record Open(String gid, boolean isMovable, String text) {}
@@ -74,6 +69,7 @@ public final class Takeover {
     }
 
     private final DtmClient dtm;
+    private final List<String> flows;
     private final DtmClient holdfast;
     private final TakeoverJournal journal;
     private final TakeoverCopies copies;
@@ -81,20 +77,21 @@ public final class Takeover {
     private final Waits waits;
     private final DirectCallers directCallers;
 
-    public Takeover(DtmClient dtm, DtmClient holdfast, TakeoverJournal journal, TakeoverCopies copies,
+    public Takeover(DtmClient dtm, List<String> flows, DtmClient holdfast, TakeoverJournal journal, TakeoverCopies copies,
             Confirmed confirmed) {
-        this(dtm, holdfast, journal, copies, confirmed, new Waits(Duration.ofSeconds(90), Duration.ofSeconds(5)));
+        this(dtm, flows, holdfast, journal, copies, confirmed, new Waits(Duration.ofSeconds(90), Duration.ofSeconds(5)));
     }
 
-    Takeover(DtmClient dtm, DtmClient holdfast, TakeoverJournal journal, TakeoverCopies copies, Confirmed confirmed,
+    Takeover(DtmClient dtm, List<String> flows, DtmClient holdfast, TakeoverJournal journal, TakeoverCopies copies, Confirmed confirmed,
             Waits waits) {
         this.dtm = dtm;
+        this.flows = List.copyOf(flows);
         this.holdfast = holdfast;
         this.journal = journal;
         this.copies = copies;
         this.confirmed = confirmed;
         this.waits = waits;
-        this.directCallers = new DirectCallers(dtm, journal);
+        this.directCallers = new DirectCallers(dtm, flows, journal);
     }
 
     /** Lists dtm's unfinished transactions and the incomplete takeovers. Changes nothing. */
@@ -125,7 +122,7 @@ public final class Takeover {
         for (Open one : open) {
             Unfinished transaction = read(one.gid());
             if (transaction.mayBeWoken() && journal.notedStatus(one.gid()).isEmpty()) {
-                dtm.send(new DtmRequest.RetryNow(one.gid()));
+                dtm.post("resetNextCronTime", Map.of("gid", one.gid()));
             }
         }
     }
@@ -176,7 +173,7 @@ public final class Takeover {
     }
 
     private Unfinished read(String gid) throws EngineException {
-        return new Unfinished(dtm.snapshot(gid), confirmed.requestTimeout());
+        return new Unfinished(DtmSnapshot.of(dtm, gid), confirmed.requestTimeout());
     }
 
     private Optional<String> obstacle(Unfinished transaction) throws EngineException {
@@ -188,7 +185,7 @@ public final class Takeover {
             return Optional
                     .of("its gid ends like that of another transaction, so the journal cannot record the takeover");
         }
-        if (!journal.has(gid) && !dtm.belongsToService(gid)) {
+        if (!journal.has(gid) && !Flows.match(transaction.details(), flows)) {
             return Optional.of("belongs to another service: its first step is not in old.flows");
         }
         if (journal.isElsewhere(gid)) {
@@ -204,15 +201,13 @@ public final class Takeover {
                     .of("a caller began " + direct.get() + " directly on dtm less than two minutes ago, and would see"
                             + " a transferred transaction as failed: point all callers at the proxy or the router");
         }
-        return holdfast.importRejection(transaction.toImport(transaction.status()))
+        return new MigrationApi(holdfast).importRejection(transaction.toImport(transaction.status()))
                 .map(reason -> "Holdfast would reject it: " + reason)
                 .or(() -> missingConfirmation(transaction).map(text -> transaction.trouble() + "; " + text));
     }
 
     private Optional<String> missingConfirmation(Unfinished transaction) {
-        boolean hasMoved = confirmed.callers() == Callers.MOVED
-                || confirmed.callers() == Callers.PRESUMED_MOVED && !transaction.isWorkflow();
-        if (!hasMoved && transaction.mayCommit() && !journal.isRouted(transaction.gid())) {
+        if (!confirmed.callersMoved() && transaction.mayCommit() && !journal.isRouted(transaction.gid())) {
             return Optional.of("its caller may still use dtm, which would report it as failed:"
                     + " point all callers at the proxy, the router or Holdfast, then pass --callers-moved");
         }
@@ -224,7 +219,7 @@ public final class Takeover {
     }
 
     private Optional<String> hiddenBranches(Unfinished transaction) throws EngineException {
-        return dtm.hidingGid(transaction.details()).map(other -> "gid " + other
+        return new HiddenBranches(dtm).hidingGid(transaction.details()).map(other -> "gid " + other
                 + " hides its branches in BoltDB, so neither engine can complete it. Review the business data");
     }
 
@@ -251,7 +246,7 @@ public final class Takeover {
                 if (transaction.isOpen() && !transaction.snapshot().json().equals(validated.snapshot().json())) {
                     note(gid, transaction);
                 }
-                if (dtm.send(new DtmRequest.ForceStop(gid)).isSuccess() && transaction.isOpen()) {
+                if (dtm.post("forceStop", Map.of("gid", gid)).isSuccess() && transaction.isOpen()) {
                     copies.save(gid, transaction.stopped());
                 }
             }
@@ -325,7 +320,7 @@ public final class Takeover {
             return Result.ENDED;
         }
         // The time since the copy counts against deadlines and delays.
-        holdfast.importTransaction(new DtmSnapshot(stopped.toImport(noted).json(), dtm.nowMillis()));
+        new MigrationApi(holdfast).importTransaction(new DtmSnapshot(stopped.toImport(noted).json(), dtm.nowMillis()));
         journal.complete(gid);
         copies.delete(gid);
         return Result.MOVED;

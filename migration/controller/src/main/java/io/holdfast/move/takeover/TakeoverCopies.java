@@ -4,9 +4,9 @@ import io.holdfast.move.data.Evidence;
 import io.holdfast.move.data.Records;
 import io.holdfast.move.dtm.DtmSnapshot;
 import io.holdfast.move.json.JsonCodec;
-import io.holdfast.router.journal.Database;
+import io.holdfast.router.internal.journal.Database;
+import io.holdfast.router.internal.journal.JournalId;
 import io.holdfast.router.journal.JournalException;
-import io.holdfast.router.journal.JournalId;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Optional;
@@ -30,7 +30,7 @@ public final class TakeoverCopies {
         requireTable();
         String id = JournalId.ofGid(gid);
         String document = JsonCodec.write(snapshot);
-        if (!evidence.rows("select 1 from holdfast_takeovers where id = ?", row -> true, id).isEmpty()) {
+        if (!evidence.sql().rows("select 1 from holdfast_takeovers where id = ?", row -> true, id).isEmpty()) {
             records.update("update holdfast_takeovers set document = ? where id = ?", document, id);
         } else {
             records.update("insert into holdfast_takeovers (id, gid, document) values (?, ?, ?)", id, gid, document);
@@ -40,7 +40,7 @@ public final class TakeoverCopies {
     /** Empty if an earlier release began the takeover. */
     Optional<DtmSnapshot> find(String gid) {
         requireTable();
-        return evidence.rows("select document from holdfast_takeovers where id = ?", row -> row.getString(1),
+        return evidence.sql().rows("select document from holdfast_takeovers where id = ?", row -> row.getString(1),
                 JournalId.ofGid(gid)).stream().findFirst().map(TakeoverCopies::parse);
     }
 

@@ -1,12 +1,12 @@
 package io.holdfast.move.takeover;
 
 import io.holdfast.move.check.DirectTransactions;
-import io.holdfast.move.data.Adopted;
 import io.holdfast.move.data.Evidence;
 import io.holdfast.move.data.OpenRow;
 import io.holdfast.move.data.Records;
-import io.holdfast.move.dtm.DtmTransaction;
-import io.holdfast.router.journal.JournalId;
+import io.holdfast.router.internal.dtm.DtmTransaction;
+import io.holdfast.router.internal.journal.Journal;
+import io.holdfast.router.internal.journal.JournalId;
 import java.util.List;
 import java.util.Optional;
 
@@ -49,11 +49,11 @@ public final class TakeoverJournal {
 
     /** Returns whether a router wrote the entry, so that the caller's later requests follow the journal. */
     boolean isRouted(String gid) {
-        return column("instance", gid).filter(instance -> !instance.equals(Adopted.INSTANCE)).isPresent();
+        return column("instance", gid).filter(instance -> !instance.equals(Journal.ADOPTED)).isPresent();
     }
 
     List<DtmTransaction> direct(List<DtmTransaction> page) {
-        return DirectTransactions.among(page, evidence);
+        return DirectTransactions.among(page, evidence.sql());
     }
 
     Optional<String> notedStatus(String gid) {
@@ -61,7 +61,7 @@ public final class TakeoverJournal {
     }
 
     private Optional<String> column(String name, String gid) {
-        return evidence
+        return evidence.sql()
                 .rows("select " + name + " from holdfast_journal where id = ? and gid = ? and " + name + " is not null",
                         row -> row.getString(1), JournalId.ofGid(gid), gid)
                 .stream().findFirst();
@@ -71,7 +71,7 @@ public final class TakeoverJournal {
     void note(String gid, String status) {
         String id = JournalId.ofGid(gid);
         if (!has(gid)) {
-            records.adopt(id, gid, source);
+            records.adopt(id, gid, source, 0);
         }
         if (!has(gid) || collides(gid)
                 || records.update("update holdfast_journal set taken = ? where id = ? and upstream = ?", status,

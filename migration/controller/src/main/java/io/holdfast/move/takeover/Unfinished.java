@@ -3,11 +3,11 @@ package io.holdfast.move.takeover;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.PropertyNamingStrategies.SnakeCaseStrategy;
 import com.fasterxml.jackson.databind.annotation.JsonNaming;
-import io.holdfast.move.dtm.DtmDetails;
-import io.holdfast.move.dtm.DtmDetails.Branch;
 import io.holdfast.move.dtm.DtmSnapshot;
-import io.holdfast.move.dtm.DtmTransaction;
 import io.holdfast.move.json.JsonCodec;
+import io.holdfast.router.internal.dtm.DtmDetails;
+import io.holdfast.router.internal.dtm.DtmDetails.Branch;
+import io.holdfast.router.internal.dtm.DtmTransaction;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -115,7 +115,7 @@ final class Unfinished {
     }
 
     boolean isOpen() {
-        return DtmTransaction.OPEN_STATUSES.contains(status());
+        return transaction.isOpen();
     }
 
     boolean mayCommit() {
@@ -224,7 +224,7 @@ final class Unfinished {
      */
     boolean mayBeWoken() {
         return isOpen() && !isDelayed() && !mayHaveUnstoredDelay()
-                && snapshot.json().transaction().path("id").asLong() > 0;
+                && transaction.rowId() > 0;
     }
 
     private boolean isDelayed() {

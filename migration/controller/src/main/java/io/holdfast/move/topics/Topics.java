@@ -1,8 +1,9 @@
 package io.holdfast.move.topics;
 
-import io.holdfast.move.dtm.DtmClient;
-import io.holdfast.move.dtm.DtmSubscriber;
+import io.holdfast.move.dtm.MigrationApi;
 import io.holdfast.router.engine.EngineException;
+import io.holdfast.router.internal.dtm.DtmClient;
+import io.holdfast.router.internal.dtm.DtmSubscriber;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -167,8 +168,7 @@ public final class Topics {
 
     private List<String> copyTopic(Difference difference, Ledger ledger) throws EngineException {
         // With only some of its subscribers, a topic would accept messages that the others never receive.
-        Map<String, String> rejected = target
-                .rejectedAddresses(difference.onSource().stream().map(DtmSubscriber::url).toList());
+        Map<String, String> rejected = new MigrationApi(target).rejectedAddresses(difference.onSource().stream().map(DtmSubscriber::url).toList());
         if (!rejected.isEmpty()) {
             return rejected.entrySet().stream().map(one -> problem(difference, one.getKey(), one.getValue())).toList();
         }

@@ -11,18 +11,18 @@ import io.holdfast.move.check.Checker.Watched;
 import io.holdfast.move.data.Evidence;
 import io.holdfast.move.data.OpenRow;
 import io.holdfast.move.data.Records;
-import io.holdfast.move.dtm.DtmClient;
 import io.holdfast.router.engine.Engine;
 import io.holdfast.router.engine.Finding;
-import io.holdfast.router.engine.Http;
 import io.holdfast.router.engine.Inspection;
 import io.holdfast.router.engine.Page;
 import io.holdfast.router.engine.Status;
-import io.holdfast.router.journal.Database;
-import io.holdfast.router.journal.Journal;
-import io.holdfast.router.journal.JournalId;
-import io.holdfast.router.journal.Note;
-import io.holdfast.router.journal.Notes;
+import io.holdfast.router.internal.dtm.DtmClient;
+import io.holdfast.router.internal.dtm.Http;
+import io.holdfast.router.internal.journal.Database;
+import io.holdfast.router.internal.journal.Journal;
+import io.holdfast.router.internal.journal.JournalId;
+import io.holdfast.router.internal.journal.Note;
+import io.holdfast.router.internal.journal.Notes;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -188,13 +188,13 @@ class CheckerIT {
         assertThat(evidence.openByUpstream()).as("all are closed").isEmpty();
         assertThat(evidence.mismatches("").all()).isZero();
 
-        List<String> told = evidence.rows("update holdfast_journal set told = 'no' where id in (select id from"
+        List<String> told = evidence.sql().rows("update holdfast_journal set told = 'no' where id in (select id from"
                 + " holdfast_journal where told = 'yes' order by id limit 10) returning gid", row -> row.getString(1));
-        List<String> facts = evidence.rows(
+        List<String> facts = evidence.sql().rows(
                 "update holdfast_journal set facts = 'cents=7000' where id in (select id from"
                         + " holdfast_journal where told = 'yes' order by id desc limit 10) returning gid",
                 row -> row.getString(1));
-        List<String> lost = evidence.rows("delete from holdfast_journal where id in (select id from holdfast_journal"
+        List<String> lost = evidence.sql().rows("delete from holdfast_journal where id in (select id from holdfast_journal"
                 + " where told = 'yes' and facts <> 'cents=7000' order by gid limit 10) returning gid",
                 row -> row.getString(1));
         missing.addAll(lost);
@@ -277,7 +277,7 @@ class CheckerIT {
         awaitProblems(1);
 
         assertThat(evidence.problems(10)).extracting(OpenRow::gid).containsExactly(gid("old", 3));
-        assertThat(evidence.rows("select state from holdfast_journal order by gid", row -> row.getString(1)))
+        assertThat(evidence.sql().rows("select state from holdfast_journal order by gid", row -> row.getString(1)))
                 .containsExactly("COMMITTED", "ROLLED_BACK", "WRITING");
         assertThat(old.records).as("nothing is entered there").isEmpty();
     }
@@ -303,7 +303,7 @@ class CheckerIT {
         row(gid("new", 2), "new", "no", "", 1_000);
         records.settle(JournalId.ofGid(gid("new", 1)), "looked", true);
         records.settle(JournalId.ofGid(gid("new", 2)), "looked", true);
-        assertThat(evidence.rows("select state from holdfast_journal order by gid", row -> row.getString(1)))
+        assertThat(evidence.sql().rows("select state from holdfast_journal order by gid", row -> row.getString(1)))
                 .containsExactlyInAnyOrder("COMMITTED", "ROLLED_BACK");
     }
 
@@ -321,7 +321,7 @@ class CheckerIT {
 
         assertThat(records.forget(java.time.Duration.ofMinutes(1))).isEqualTo(2);
         assertThat(records.forget(java.time.Duration.ofMinutes(1))).isZero();
-        assertThat(evidence.rows("select sum(requests) from holdfast_sums where told = 'yes'", row -> row.getLong(1)))
+        assertThat(evidence.sql().rows("select sum(requests) from holdfast_sums where told = 'yes'", row -> row.getLong(1)))
                 .containsExactly(2L);
     }
 
@@ -330,7 +330,7 @@ class CheckerIT {
         try (EngineMock dtm = new EngineMock()) {
             dtm.answers.put("all?limit=1000&position=", Map.of("transactions",
                     List.of(Map.of("gid", "z-bypass"), Map.of("gid", "z-unrelated"))));
-            BypassScan scan = new BypassScan(new DtmClient(new Http(dtm.url(), ""), List.of()),
+            BypassScan scan = new BypassScan(new DtmClient(new Http(dtm.url(), "")),
                     new Watched("old", Mode.SAGA, old, gid -> ageOf(gid.equals("z-bypass"))), evidence, records,
                     checker.duplicates(),
                     Duration.ZERO);

@@ -2,7 +2,7 @@ package io.holdfast.move.check;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.holdfast.router.journal.RowState;
+import io.holdfast.router.internal.journal.RowState;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;

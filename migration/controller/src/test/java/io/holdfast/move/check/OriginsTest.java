@@ -4,14 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.move.EngineMock;
-import io.holdfast.move.dtm.DtmClient;
-import io.holdfast.move.dtm.DtmDetails;
 import io.holdfast.move.dtm.Flows;
 import io.holdfast.move.settings.MoveFile;
 import io.holdfast.move.settings.Settings;
 import io.holdfast.router.engine.EngineException;
-import io.holdfast.router.engine.Http;
-import io.holdfast.router.journal.JournalId;
+import io.holdfast.router.internal.dtm.DtmClient;
+import io.holdfast.router.internal.dtm.DtmDetails;
+import io.holdfast.router.internal.dtm.Http;
+import io.holdfast.router.internal.journal.JournalId;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -35,7 +35,7 @@ class OriginsTest {
     @BeforeEach
     void open() throws Exception {
         engine = new EngineMock();
-        DtmClient transactions = new DtmClient(new Http(engine.url(), ""), List.of());
+        DtmClient transactions = new DtmClient(new Http(engine.url(), ""));
         origins = new Origins(transactions, SETTINGS, "dtm", List.of("/sell"),
                 (flow, agoMillis) -> strangers.add(flow));
     }
@@ -89,9 +89,9 @@ class OriginsTest {
     void flowIsTheFirstForwardBranch(String op, String url, String flow) throws Exception {
         engine.answers.put("query?gid=g", Map.of("transaction", Map.of("gid", "g"), "branches",
                 List.of(Map.of("op", "compensate", "url", url + "Back"), Map.of("op", op, "url", url))));
-        DtmDetails found = new DtmClient(new Http(engine.url(), ""), List.of()).query("g");
+        DtmDetails found = new DtmClient(new Http(engine.url(), "")).query("g");
 
-        assertThat(found.flow()).isEqualTo(flow);
+        assertThat(Flows.of(found)).isEqualTo(flow);
         assertThat(List.of(flow, url, flow.substring(1))).allMatch(entry -> Flows.match(found, List.of(entry)));
         assertThat(Flows.match(found, List.of("/other"))).isFalse();
     }

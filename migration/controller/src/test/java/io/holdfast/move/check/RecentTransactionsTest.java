@@ -3,8 +3,8 @@ package io.holdfast.move.check;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.move.EngineMock;
-import io.holdfast.move.dtm.DtmClient;
-import io.holdfast.router.engine.Http;
+import io.holdfast.router.internal.dtm.DtmClient;
+import io.holdfast.router.internal.dtm.Http;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -25,7 +25,7 @@ class RecentTransactionsTest {
             dtm.answers.put("all?limit=1000&position=1", Map.of("next_position", "2"));
             dtm.answers.put("all?limit=1000&position=2", Map.of("transactions", List.of(begun("z", 0))));
 
-            assertThat(RecentTransactions.within(new DtmClient(new Http(dtm.url(), ""), List.of()), 60_000))
+            assertThat(RecentTransactions.within(new DtmClient(new Http(dtm.url(), "")), 60_000))
                     .isEqualTo(readsOn ? List.of("z") : List.of());
         }
     }
@@ -42,7 +42,7 @@ class RecentTransactionsTest {
             dtm.answers.put("all?limit=250&position=", Map.of("next_position", "7"));
             dtm.answers.put("all?limit=1000&position=7", Map.of("transactions", all.subList(190, 600)));
 
-            assertThat(RecentTransactions.within(new DtmClient(new Http(dtm.url(), ""), List.of()), 60_000))
+            assertThat(RecentTransactions.within(new DtmClient(new Http(dtm.url(), "")), 60_000))
                     .hasSize(600).doesNotHaveDuplicates();
         }
     }

@@ -3,7 +3,8 @@ package io.holdfast.move.dtm;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.move.EngineMock;
-import io.holdfast.router.engine.Http;
+import io.holdfast.router.internal.dtm.DtmClient;
+import io.holdfast.router.internal.dtm.Http;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -17,7 +18,7 @@ class GidExpiryTest {
         try (EngineMock dtm = new EngineMock()) {
             Object page = Map.of("transactions", List.of(transactions), "next_position", position);
             dtm.answers.putAll(Map.of("all?limit=1", page, "all?limit=1000&position=", page));
-            return GidExpiry.of(new DtmClient(new Http(dtm.url(), ""), List.of())).map(GidExpiry::seconds);
+            return GidExpiry.of(new DtmClient(new Http(dtm.url(), ""))).map(GidExpiry::seconds);
         }
     }
 

@@ -3,9 +3,9 @@ package io.holdfast.move.plan;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.move.EngineMock;
-import io.holdfast.move.dtm.DtmClient;
 import io.holdfast.move.settings.Keys;
-import io.holdfast.router.engine.Http;
+import io.holdfast.router.internal.dtm.DtmClient;
+import io.holdfast.router.internal.dtm.Http;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -35,6 +35,6 @@ class SurveyTest {
     }
 
     private static DtmClient client(EngineMock engine) {
-        return new DtmClient(new Http(engine.url(), ""), List.of());
+        return new DtmClient(new Http(engine.url(), ""));
     }
 }

@@ -6,7 +6,7 @@ import com.linecorp.armeria.common.AggregatedHttpRequest;
 import com.linecorp.armeria.common.AggregatedHttpResponse;
 import com.linecorp.armeria.common.HttpMethod;
 import io.holdfast.discovery.NameUse;
-import io.holdfast.router.journal.JournalId;
+import io.holdfast.router.internal.journal.JournalId;
 import io.holdfast.rpc.dtm.DtmProto;
 import java.time.Duration;
 import java.time.Instant;

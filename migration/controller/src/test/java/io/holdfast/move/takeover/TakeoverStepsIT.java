@@ -9,12 +9,12 @@ import io.holdfast.move.TestJournal;
 import io.holdfast.move.data.Evidence;
 import io.holdfast.move.data.OpenRow;
 import io.holdfast.move.data.Records;
-import io.holdfast.move.dtm.DtmClient;
 import io.holdfast.move.dtm.DtmSnapshot;
 import io.holdfast.move.takeover.Takeover.Result;
-import io.holdfast.router.engine.Http;
-import io.holdfast.router.journal.Database;
-import io.holdfast.router.journal.JournalId;
+import io.holdfast.router.internal.dtm.DtmClient;
+import io.holdfast.router.internal.dtm.Http;
+import io.holdfast.router.internal.journal.Database;
+import io.holdfast.router.internal.journal.JournalId;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -49,12 +49,12 @@ class TakeoverStepsIT {
         pool.setJdbcUrl(TestJournal.Kind.POSTGRESQL.url());
         database = new Database(pool);
         journal = journal(gid);
-        takeover = takeover(new Takeover.Confirmed(Takeover.Callers.MOVED, Duration.ofSeconds(3), Set.of()));
+        takeover = takeover(new Takeover.Confirmed(true, Duration.ofSeconds(3), Set.of()));
     }
 
     private Takeover takeover(Takeover.Confirmed confirmed) {
-        return new Takeover(new DtmClient(new Http(dtm.url(), ""), List.of()),
-                new DtmClient(new Http(holdfast.url(), ""), List.of()), journal, new TakeoverCopies(database, gid),
+        return new Takeover(new DtmClient(new Http(dtm.url(), "")), List.of(),
+                new DtmClient(new Http(holdfast.url(), "")), journal, new TakeoverCopies(database, gid),
                 confirmed,
                 new Takeover.Waits(Duration.ZERO, Duration.ZERO));
     }
@@ -147,7 +147,7 @@ class TakeoverStepsIT {
         assertThat(take().text()).contains("--stopped");
         assertThat(imports).isEmpty();
 
-        takeover = takeover(new Takeover.Confirmed(Takeover.Callers.MOVED, null, Set.of(gid)));
+        takeover = takeover(new Takeover.Confirmed(true, null, Set.of(gid)));
         assertThat(take()).isEqualTo(Result.MOVED);
     }
 
@@ -156,7 +156,7 @@ class TakeoverStepsIT {
     void copyKeepsALargeTransaction(TestJournal.Kind kind) throws Exception {
         dtm.answers.put("query?gid=" + gid, Map.of("transaction", Map.of("gid", gid), "branches",
                 List.of(Map.of("url", "\0\uD83D\uDE00".repeat(100_000)))));
-        DtmSnapshot snapshot = new DtmClient(new Http(dtm.url(), ""), List.of()).snapshot(gid);
+        DtmSnapshot snapshot = DtmSnapshot.of(new DtmClient(new Http(dtm.url(), "")), gid);
         try (HikariDataSource source = new HikariDataSource()) {
             source.setJdbcUrl(kind.url());
             source.setTransactionIsolation("TRANSACTION_READ_COMMITTED");
@@ -250,9 +250,9 @@ class TakeoverStepsIT {
         dtm.answers.put("query?gid=direct", Map.of("transaction", direct));
         dtm.answers.put("query?gid=" + gid, Map.of("transaction",
                 Map.of("gid", gid, "trans_type", "workflow", "custom_data", "{\"name\":\"order\"}")));
-        DtmClient client = new DtmClient(new Http(dtm.url(), ""), List.of());
+        DtmClient client = new DtmClient(new Http(dtm.url(), ""));
 
-        assertThat(new DirectCallers(client, journal).find(new Unfinished(client.snapshot(gid), null)))
+        assertThat(new DirectCallers(client, List.of(), journal).find(new Unfinished(DtmSnapshot.of(client, gid), null)))
                 .contains("direct");
     }
 
@@ -261,7 +261,7 @@ class TakeoverStepsIT {
             "saga, submitted, true, --request-timeout", "tcc, submitted, true, ''", "saga, aborting, false, ''"})
     void stopRequiresTheFactsThatDtmDoesNotExpose(String type, String status, boolean isRouted, String option)
             throws Exception {
-        takeover = takeover(new Takeover.Confirmed(Takeover.Callers.UNKNOWN, null, Set.of()));
+        takeover = takeover(new Takeover.Confirmed(false, null, Set.of()));
         noted(type, status, "{\"timeout_to_fail\":600}");
         if (isRouted) {
             new Records(database, gid).update("update holdfast_journal set instance = 'proxy' where gid = ?", gid);

@@ -3,10 +3,10 @@ package io.holdfast.move.topics;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.move.EngineMock;
-import io.holdfast.move.dtm.DtmClient;
-import io.holdfast.move.dtm.DtmSubscriber;
 import io.holdfast.move.json.JsonCodec;
-import io.holdfast.router.engine.Http;
+import io.holdfast.router.internal.dtm.DtmClient;
+import io.holdfast.router.internal.dtm.DtmSubscriber;
+import io.holdfast.router.internal.dtm.Http;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -17,7 +17,7 @@ class TopicsTest {
     private final Topics.Ledger ledger = Topics.Ledger.inMemory();
 
     private static DtmClient client(EngineMock engine) {
-        return new DtmClient(new Http(engine.url(), ""), List.of());
+        return new DtmClient(new Http(engine.url(), ""));
     }
 
     private static DtmClient subscribed(EngineMock engine, String... urls) {
@@ -83,7 +83,7 @@ class TopicsTest {
             engine.answers.put("scanKV?cat=topics&limit=1000&position=17",
                     Map.of("kv", List.of(Map.of("k", "paid", "v", "[]"))));
 
-            assertThat(new DtmClient(new Http(engine.url(), ""), List.of()).topics()).containsOnlyKeys("paid");
+            assertThat(new DtmClient(new Http(engine.url(), "")).topics()).containsOnlyKeys("paid");
         }
     }
 }

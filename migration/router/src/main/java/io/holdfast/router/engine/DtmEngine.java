@@ -1,7 +1,12 @@
 package io.holdfast.router.engine;
 
 import io.holdfast.api.Mode;
-import io.holdfast.router.json.Json;
+import io.holdfast.router.internal.dtm.DtmClient;
+import io.holdfast.router.internal.dtm.DtmDetails;
+import io.holdfast.router.internal.dtm.DtmTransaction;
+import io.holdfast.router.internal.dtm.HiddenBranches;
+import io.holdfast.router.internal.dtm.Http;
+import io.holdfast.router.internal.json.Json;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -12,7 +17,6 @@ import java.util.Set;
 /** A dtm, or what speaks its interface. */
 final class DtmEngine implements Engine {
 
-    private static final String ROOT = "/api/dtmsvr";
     private static final String DONE = "succeed";
     private static final String OPEN = "prepared";
     private static final String VOID = "nobody began it in time";
@@ -22,45 +26,46 @@ final class DtmEngine implements Engine {
     /** A submitted Saga can still roll back; these modes cannot. */
     private static final Set<String> DECIDED_BY_SUBMIT = Set.of("tcc", "xa", "msg");
 
-    private final Http http;
+    private final DtmClient client;
     private final boolean isDtm;
 
     /** @param isDtm whether it refuses the gids of what has ended, as dtm does */
     DtmEngine(Http http, boolean isDtm) {
-        this.http = http;
+        this.client = new DtmClient(http);
         this.isDtm = isDtm;
     }
 
     @Override
     public Finding find(String gid) throws EngineException {
-        return findingIn(gid, query(gid));
+        return findingIn(gid, client.query(gid));
     }
 
     /** A repeated {@code submit} makes dtm mark a TCC or XA transaction as succeeded without its pending calls. */
     @Override
     public Inspection inspect(String gid) throws EngineException {
-        Map<String, Object> found = query(gid);
+        DtmDetails found = client.query(gid);
         Finding finding = findingIn(gid, found);
-        Map<String, Object> transaction = Json.object(found.get("transaction"));
+        DtmTransaction transaction = found.transaction();
         // Only SQL stores, which keep no steps, cannot hide the branches of a message.
-        boolean isReliable = Json.text(transaction, "trans_type").equals("msg")
-                && Json.objects(transaction.get("steps")).isEmpty();
+        boolean isReliable = transaction.transType().equals("msg")
+                && transaction.steps().isEmpty();
         return new Inspection(finding, isDtm && finding.status() == Status.COMMITTING && !isReliable, false);
     }
 
-    private Finding findingIn(String gid, Map<String, Object> found) throws EngineException {
-        Map<String, Object> transaction = Json.object(found.get("transaction"));
-        if (transaction.isEmpty()) {
+    private Finding findingIn(String gid, DtmDetails found) throws EngineException {
+        DtmTransaction transaction = found.transaction();
+        // An adapter for another engine need not repeat the gid.
+        if (transaction.equals(DtmTransaction.NONE)) {
             return Finding.unknown(gid);
         }
         Finding finding = finding(transaction);
-        List<Map<String, Object>> branches = Json.objects(found.get("branches"));
+        List<DtmDetails.Branch> branches = found.branches();
         String broken = brokenIn(finding.status(), transaction, branches);
-        if (isDtm && finding.status() == Status.COMMITTED && branches.isEmpty() && wasPlaceholder(gid, transaction)) {
+        if (isDtm && finding.status() == Status.COMMITTED && branches.isEmpty() && wasPlaceholder(found)) {
             broken = "a late attempt committed an empty TCC placeholder, so no step ran. Check the upstream's mode (old.type)";
         }
         if (isDtm && broken.isEmpty()) {
-            broken = new HiddenBranches(http).causeOfSkippedCalls(transaction, branches)
+            broken = new HiddenBranches(client).causeOfSkippedCalls(found)
                     .map(other -> "dtm may have skipped calls, because gid " + other + " hides its branches in BoltDB")
                     .orElse("");
         }
@@ -68,27 +73,14 @@ final class DtmEngine implements Engine {
     }
 
     /** For a transaction without branches. On Redis and BoltDB, a submit replaces the placeholder's record but stores no branches. */
-    private boolean wasPlaceholder(String gid, Map<String, Object> transaction) throws EngineException {
-        return Json.text(transaction, "custom_data").equals(PLACEHOLDER)
-                || !Json.objects(transaction.get("steps")).isEmpty()
-                        && new HiddenBranches(http).hidingGid(gid, 0).isEmpty();
+    private boolean wasPlaceholder(DtmDetails found) throws EngineException {
+        return found.transaction().customData().equals(PLACEHOLDER)
+                || !found.transaction().steps().isEmpty() && new HiddenBranches(client).hidingGid(found).isEmpty();
     }
 
-    private Map<String, Object> query(String gid) throws EngineException {
-        Http.Answer answer = http.get(ROOT + "/query?gid=" + Http.encoded(gid));
-        if (!answer.isSuccess()) {
-            throw unexpected(answer);
-        }
-        return answer.json();
-    }
-
-    private EngineException unexpected(Http.Answer answer) {
-        return new EngineException(http.url() + " responded with status " + answer.status() + ": " + answer.text());
-    }
-
-    private static Finding finding(Map<String, Object> transaction) throws EngineException {
-        boolean isSubmitFinal = DECIDED_BY_SUBMIT.contains(Json.text(transaction, "trans_type"));
-        String said = Json.text(transaction, "status");
+    private static Finding finding(DtmTransaction transaction) throws EngineException {
+        boolean isSubmitFinal = DECIDED_BY_SUBMIT.contains(transaction.transType());
+        String said = transaction.status();
         Status status = switch (said) {
             case "prepared" -> Status.UNDECIDED;
             case "submitted" -> isSubmitFinal ? Status.COMMITTING : Status.UNDECIDED;
@@ -98,8 +90,8 @@ final class DtmEngine implements Engine {
             default -> throw new EngineException("the engine reported the status \"" + said
                     + "\", which this version does not support");
         };
-        return new Finding(Json.text(transaction, "gid"), status, Json.text(transaction, "rollback_reason"),
-                facts(Json.text(transaction, "custom_data")));
+        return new Finding(transaction.gid(), status, transaction.rollbackReason(),
+                facts(transaction.customData()));
     }
 
     private static String facts(String customData) {
@@ -115,10 +107,10 @@ final class DtmEngine implements Engine {
      * What shows that a transaction was stopped half way, or has ended without some of its calls: dtm has no status for that. Empty if
      * nothing does.
      */
-    private static String brokenIn(Status status, Map<String, Object> transaction, List<Map<String, Object>> branches) {
+    private static String brokenIn(Status status, DtmTransaction transaction, List<DtmDetails.Branch> branches) {
         boolean hasFailed = status == Status.ROLLED_BACK;
-        boolean lacksReason = hasFailed && Json.text(transaction, "rollback_reason").isEmpty();
-        return switch (Json.text(transaction, "trans_type")) {
+        boolean lacksReason = hasFailed && transaction.rollbackReason().isEmpty();
+        return switch (transaction.transType()) {
             case "tcc", "xa" -> missingCall(status, branches);
             // An aborted message has no rollback reason either, but none of it was delivered.
             case "msg" ->
@@ -130,20 +122,20 @@ final class DtmEngine implements Engine {
         };
     }
 
-    private static boolean hasCompleted(List<Map<String, Object>> branches, String op) {
+    private static boolean hasCompleted(List<DtmDetails.Branch> branches, String op) {
         return branches.stream()
-                .anyMatch(branch -> Json.text(branch, "op").equals(op) && Json.text(branch, "status").equals(DONE));
+                .anyMatch(branch -> branch.op().equals(op) && branch.status().equals(DONE));
     }
 
-    private static String missingCall(Status status, List<Map<String, Object>> branches) {
+    private static String missingCall(Status status, List<DtmDetails.Branch> branches) {
         Map<String, String> forward = new HashMap<>();
-        for (Map<String, Object> branch : branches) {
-            forward.put(Json.text(branch, "branch_id") + " " + Json.text(branch, "op"), Json.text(branch, "status"));
+        for (DtmDetails.Branch branch : branches) {
+            forward.put(branch.branchId() + " " + branch.op(), branch.status());
         }
-        for (Map<String, Object> branch : branches) {
-            String id = Json.text(branch, "branch_id");
-            String state = Json.text(branch, "status");
-            switch (Json.text(branch, "op")) {
+        for (DtmDetails.Branch branch : branches) {
+            String id = branch.branchId();
+            String state = branch.status();
+            switch (branch.op()) {
                 case "confirm", "commit" -> {
                     if (status == Status.COMMITTED && !state.equals(DONE)) {
                         return "branch " + id + " was never confirmed";
@@ -157,7 +149,7 @@ final class DtmEngine implements Engine {
                 case "compensate" -> {
                     String action = forward.getOrDefault(id + " action", OPEN);
                     if (status == Status.ROLLED_BACK && state.equals(OPEN) && !action.equals(OPEN)
-                            && !Json.text(branch, "url").isEmpty()) {
+                            && !branch.url().isEmpty()) {
                         return "branch " + id + " was never compensated";
                     }
                 }
@@ -171,16 +163,12 @@ final class DtmEngine implements Engine {
 
     @Override
     public Page newest(String position, int limit) throws EngineException {
-        Http.Answer answer = http.get(ROOT + "/all?limit=" + limit + "&position=" + Http.encoded(position));
-        if (!answer.isSuccess()) {
-            throw unexpected(answer);
-        }
-        Map<String, Object> page = answer.json();
+        DtmClient.Page page = client.list(position, limit);
         List<Finding> findings = new ArrayList<>();
-        for (Map<String, Object> transaction : Json.objects(page.get("transactions"))) {
+        for (DtmTransaction transaction : page.transactions()) {
             findings.add(finding(transaction));
         }
-        return new Page(findings, Json.text(page, "next_position"));
+        return new Page(findings, page.nextPosition());
     }
 
     @Override
@@ -190,16 +178,16 @@ final class DtmEngine implements Engine {
         }
         if (mode == Mode.SAGA) {
             // An empty TCC would not do: a Saga submitted before its abort would be told yes, and call nothing. This one cannot succeed.
-            Http.Answer prepared = http.post(ROOT + "/prepare",
+            Http.Answer prepared = client.post("prepare",
                     Map.of("gid", gid, "trans_type", "saga", "custom_data", PLACEHOLDER, "steps",
-                            List.of(Map.of("action", http.url() + ROOT + "/abort", "compensate", "")), "payloads",
+                            List.of(Map.of("action", client.url() + "/api/dtmsvr/abort", "compensate", "")), "payloads",
                             List.of(Json.write(Map.of("gid", gid, "trans_type", "saga")))));
             if (prepared.status() != 400) {
                 return prepared.isSuccess() && abortPlaceholder(gid);
             }
             // A Holdfast behind dtm's interface prepares no Saga. It refuses one under the gid of a TCC.
         }
-        return http.post(ROOT + "/prepare", Map.of("gid", gid, "trans_type", "tcc", "custom_data", PLACEHOLDER))
+        return client.post("prepare", Map.of("gid", gid, "trans_type", "tcc", "custom_data", PLACEHOLDER))
                 .isSuccess() && abortPlaceholder(gid);
     }
 
@@ -208,12 +196,12 @@ final class DtmEngine implements Engine {
      * registered a branch with the placeholder. Both are left alone. The abort itself is atomic: it fails after a submit.
      */
     private boolean abortPlaceholder(String gid) throws EngineException {
-        Map<String, Object> found = query(gid);
-        boolean isUnused = Json.text(Json.object(found.get("transaction")), "custom_data").equals(PLACEHOLDER)
-                && Json.objects(found.get("branches")).stream()
-                        .allMatch(branch -> Set.of("action", "compensate").contains(Json.text(branch, "op")));
+        DtmDetails found = client.query(gid);
+        boolean isUnused = found.transaction().customData().equals(PLACEHOLDER)
+                && found.branches().stream()
+                        .allMatch(branch -> Set.of("action", "compensate").contains(branch.op()));
         return isUnused
-                && http.post(ROOT + "/abort", Map.of("gid", gid, "trans_type", "tcc", "rollback_reason", VOID))
+                && client.post("abort", Map.of("gid", gid, "trans_type", "tcc", "rollback_reason", VOID))
                         .isSuccess()
                 && find(gid).status().isRollback();
     }
@@ -230,6 +218,6 @@ final class DtmEngine implements Engine {
 
     @Override
     public String url() {
-        return http.url();
+        return client.url();
     }
 }

@@ -1,6 +1,7 @@
 package io.holdfast.router.engine;
 
 import io.holdfast.api.Mode;
+import io.holdfast.router.internal.dtm.Http;
 import java.util.List;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,8 @@
 package io.holdfast.router.engine;
 
 import io.holdfast.api.Mode;
-import io.holdfast.router.json.Json;
+import io.holdfast.router.internal.dtm.Http;
+import io.holdfast.router.internal.json.Json;
 import java.util.List;
 import java.util.Map;
 
@@ -35,11 +36,7 @@ final class HoldfastEngine implements Engine {
         if (answer.status() == 404 && Json.text(answer.json(), "code").equals("not_found")) {
             return new Inspection(Finding.unknown(gid), false, false);
         }
-        if (!answer.isSuccess()) {
-            throw new EngineException(http.url() + " responded with status " + answer.status() + ": "
-                    + answer.text());
-        }
-        Map<String, Object> found = answer.json();
+        Map<String, Object> found = http.successful(answer).json();
         Map<String, Object> labels = Json.object(found.get("labels"));
         return new Inspection(new Finding(gid, status(Json.text(found, "state")), Json.text(found, "reason"),
                 Json.text(labels, FACTS)), false, labels.containsKey(COPIED));

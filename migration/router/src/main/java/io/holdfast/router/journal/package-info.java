@@ -1,4 +1,4 @@
-/** Database access of the router. Applications need only {@link io.holdfast.router.journal.JournalException}. */
+/** The failure of the router's journal. */
 @NullMarked
 package io.holdfast.router.journal;
 

@@ -1,6 +1,6 @@
 package io.holdfast.router.rules;
 
-import io.holdfast.router.json.Json;
+import io.holdfast.router.internal.json.Json;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;

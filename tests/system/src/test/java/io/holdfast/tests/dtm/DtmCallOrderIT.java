@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.holdfast.components.FreePort;
-import io.holdfast.router.engine.Http;
+import io.holdfast.router.internal.dtm.Http;
 import io.holdfast.tests.process.DtmWire;
 import io.holdfast.tests.process.Eventually;
 import io.holdfast.tests.process.Participant;

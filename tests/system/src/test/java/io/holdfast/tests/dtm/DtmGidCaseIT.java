@@ -3,10 +3,11 @@ package io.holdfast.tests.dtm;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.components.FreePort;
-import io.holdfast.move.dtm.DtmClient;
 import io.holdfast.move.dtm.DtmOutcome;
-import io.holdfast.move.dtm.DtmSubscriber;
-import io.holdfast.router.engine.Http;
+import io.holdfast.move.dtm.MigrationApi;
+import io.holdfast.router.internal.dtm.DtmClient;
+import io.holdfast.router.internal.dtm.DtmSubscriber;
+import io.holdfast.router.internal.dtm.Http;
 import io.holdfast.tests.process.ServerProcess;
 import java.nio.file.Path;
 import java.util.List;
@@ -28,12 +29,12 @@ class DtmGidCaseIT {
         try (ServerProcess server = ServerProcess.start(directory.resolve("data"), FreePort.choose())) {
             server.awaitListening();
             Http http = new Http(server.url(), "");
-            DtmClient client = new DtmClient(http, List.of());
+            DtmClient client = new DtmClient(http);
             prepare(http, "before");
             assertThat(client.ignoresGidCase()).isFalse();
-            client.ignoreGidCase();
+            new MigrationApi(client).ignoreGidCase();
             String copied = "Copied".repeat(21);
-            client.recordOutcomes(List.of(new DtmOutcome(copied, "tcc", "failed", "", "", "", "", 0)), false);
+            new MigrationApi(client).recordOutcomes(List.of(new DtmOutcome(copied, "tcc", "failed", "", "", "", "", 0)), false);
             prepare(http, "Order-1");
             server.sigkill();
             server.startAgain();

@@ -3,10 +3,11 @@ package io.holdfast.tests.dtm;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.components.FreePort;
-import io.holdfast.move.dtm.DtmClient;
 import io.holdfast.move.dtm.DtmOutcome;
 import io.holdfast.move.dtm.GidExpiry;
-import io.holdfast.router.engine.Http;
+import io.holdfast.move.dtm.MigrationApi;
+import io.holdfast.router.internal.dtm.DtmClient;
+import io.holdfast.router.internal.dtm.Http;
 import io.holdfast.tests.process.Eventually;
 import io.holdfast.tests.process.ServerProcess;
 import java.nio.file.Path;
@@ -33,8 +34,8 @@ class DtmGidExpiryIT {
         try (ServerProcess server = ServerProcess.start(directory.resolve("data"), FreePort.choose())) {
             server.awaitListening();
             Http http = new Http(server.url(), "");
-            DtmClient client = new DtmClient(http, List.of());
-            client.recordOutcomes(List.of(new DtmOutcome("copied", "workflow", "succeed", "", "b2s=", "",
+            DtmClient client = new DtmClient(http);
+            new MigrationApi(client).recordOutcomes(List.of(new DtmOutcome("copied", "workflow", "succeed", "", "b2s=", "",
                     Instant.now().minusSeconds(7_200).toString(), 7_200)), false);
             run(http, "open");
             run(http, "recent");
@@ -42,17 +43,17 @@ class DtmGidExpiryIT {
                     Map.of("status", "succeed", "result", "b2s=")));
             assertThat(run(http, "copied").text()).contains("b2s=");
 
-            client.storeGidExpiry("shop/dtm", new GidExpiry(3_600, true));
+            new MigrationApi(client).storeGidExpiry("shop/dtm", new GidExpiry(3_600, true));
             server.sigkill();
             server.startAgain();
             server.awaitListening();
-            assertThat(client.storeGidExpiry("shop/dtm", new GidExpiry(1, true)).seconds()).isEqualTo(3_600);
-            client.storeGidExpiry("bank/dtm", GidExpiry.NEVER);
+            assertThat(new MigrationApi(client).storeGidExpiry("shop/dtm", new GidExpiry(1, true)).seconds()).isEqualTo(3_600);
+            new MigrationApi(client).storeGidExpiry("bank/dtm", GidExpiry.NEVER);
             assertThat(run(http, "copied").text()).contains("gid expiry of shop/dtm").doesNotContain("FAILURE", "b2s=");
             assertThat(run(http, "recent").text()).contains("b2s=");
 
-            client.storeGidExpiry("shop/dtm", new GidExpiry(1, false));
-            assertThat(client.storeGidExpiry("shop/dtm", new GidExpiry(9_000, true)).seconds()).isEqualTo(1);
+            new MigrationApi(client).storeGidExpiry("shop/dtm", new GidExpiry(1, false));
+            assertThat(new MigrationApi(client).storeGidExpiry("shop/dtm", new GidExpiry(9_000, true)).seconds()).isEqualTo(1);
             Eventually.holds("the gid has expired", Duration.ofMinutes(1), () -> run(http, "recent").status() == 400);
             assertThat(run(http, "open").status()).isEqualTo(200);
 

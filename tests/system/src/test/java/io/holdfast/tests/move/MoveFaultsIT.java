@@ -2,7 +2,7 @@ package io.holdfast.tests.move;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.holdfast.router.engine.Http;
+import io.holdfast.router.internal.dtm.Http;
 import io.holdfast.tests.faults.FaultyLibc;
 import io.holdfast.tests.faults.Relay;
 import io.holdfast.tests.move.MovingShop.Ended;
@@ -122,7 +122,7 @@ class MoveFaultsIT {
                 awaitOrders(shop, 20 + random.nextInt(30));
                 gateway.kill();
                 if (kill % 4 == 3) {
-                    shop.move("back");
+                    shop.move("rollback");
                     shop.move("advance", "50%", "--reason", "test");
                 }
                 gateway.startAgain();
@@ -230,9 +230,9 @@ class MoveFaultsIT {
             shop.killGuard();
             shop.fresh.sigkill();
             shop.old.sigkill();
-            assertThat(shop.move("back").out()).contains("dtm is unavailable");
+            assertThat(shop.move("rollback").out()).contains("dtm is unavailable");
             long began = System.nanoTime();
-            assertThat(shop.move("back", "--force").out()).contains("routed to dtm");
+            assertThat(shop.move("rollback", "--force").out()).contains("routed to dtm");
             long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began);
             System.out.println("MOVE: back with both engines and the guard dead: " + millis + " ms");
             assertThat(millis).isLessThan(1_000);
@@ -301,7 +301,7 @@ class MoveFaultsIT {
                     shop.value("select count(*) from holdfast_journal where instance = 'adopted'")) >= sold.size() / 2
                     && sold.stream().allMatch(id -> has(shop, id)));
             System.out.println("MOVE: " + sold.size() + " rows lost: made again within " + millis + " ms");
-            shop.move("back");
+            shop.move("rollback");
             shop.repeat(sold);
             shop.judge();
         }

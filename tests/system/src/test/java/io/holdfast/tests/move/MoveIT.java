@@ -3,8 +3,8 @@ package io.holdfast.tests.move;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.components.Programs;
-import io.holdfast.router.engine.Http;
-import io.holdfast.router.json.Json;
+import io.holdfast.router.internal.dtm.Http;
+import io.holdfast.router.internal.json.Json;
 import io.holdfast.tests.process.Eventually;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -60,7 +60,7 @@ class MoveIT {
         Path report = directory.resolve("report.json");
         KeyPair pair = KeyPairGenerator.getInstance("Ed25519").generateKeyPair();
         Files.writeString(key, pem("PRIVATE KEY", pair.getPrivate().getEncoded()));
-        String[] finish = {"finish", "--key", key.toString(), "--out", report.toString(), "--look", "10ms", "--quiet"};
+        String[] finish = {"finish", "--key", key.toString(), "--out", report.toString(), "--quiet"};
         new Http(shop.old.url(), "").post("/api/dtmsvr/submit",
                 Map.of("gid", "monthly", "trans_type", "saga", "wait_result", true,
                         "steps", List.of(Map.of("action", shop.shop.url() + "/statement", "compensate", "")),
@@ -72,7 +72,7 @@ class MoveIT {
 
         Eventually.holds("the guard has seen it", Duration.ofSeconds(30), () -> shop.move(with(finish, "1ms")).out()
                 .contains("--moved"));
-        shop.awaitMove("finish", "--key", key.toString(), "--out", report.toString(), "--look", "10ms", "--quiet",
+        shop.awaitMove("finish", "--key", key.toString(), "--out", report.toString(), "--quiet",
                 "1ms",
                 "--moved", "/statement");
         for (Map<String, Object> figure : Json.objects(Json.readObject(Files.readString(report)).get("figures"))) {
@@ -123,7 +123,7 @@ class MoveIT {
 
             ownMerchantFirst(shop);
             shop.awaitMove("advance", "20%");
-            assertThat(shop.move("back").out()).contains("routed to dtm");
+            assertThat(shop.move("rollback").out()).contains("routed to dtm");
             shop.awaitMove("advance", "20%");
             shop.awaitMove("advance");
             shop.awaitMove("advance");

@@ -159,7 +159,7 @@ final class MovingShop implements AutoCloseable, Gateway.Orders {
     Process start(String... arguments) throws IOException {
         List<String> command = new ArrayList<>(List.of(Path.of(System.getProperty("java.home"), "bin", "java")
                 .toString(), "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-cp", ServerProcess.classPath(),
-                "io.holdfast.cli.Holdfast", "move"));
+                "io.holdfast.cli.Holdfast", "migrate"));
         command.addAll(List.of(arguments));
         command.addAll(List.of("-f", directory.resolve("move.yaml").toString()));
         ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true)

@@ -14,7 +14,7 @@ import io.holdfast.router.Router;
 import io.holdfast.router.Told;
 import io.holdfast.router.engine.Engine;
 import io.holdfast.router.engine.Status;
-import io.holdfast.router.journal.Database;
+import io.holdfast.router.internal.journal.Database;
 import io.holdfast.testkit.component.Components;
 import io.holdfast.testkit.component.MariaDbServer;
 import io.holdfast.tests.process.DocumentShell;
@@ -159,7 +159,7 @@ class SeataPageIT {
                 throw new IllegalStateException("no answer to commit");
             }
         }
-        return end.equals("no") ? Told.no("insufficient_stock") : Told.yes();
+        return end.equals("no") ? Told.rejected("insufficient_stock") : Told.committed();
     }
 
     private String state(String end) throws SQLException {
@@ -201,14 +201,14 @@ class SeataPageIT {
             Engine seata = Engine.reading("http://127.0.0.1:" + reader);
             try (Router<String> router = Router.<String>of("order-service").journal(journal)
                     .upstream("seata", Mode.TCC, seata, this::placeBySeata)
-                    .upstream("holdfast", Mode.TCC, Engine.holdfast(holdfast.url()), (end, attempt) -> Told.later())
+                    .upstream("holdfast", Mode.TCC, Engine.holdfast(holdfast.url()), (end, attempt) -> Told.pending())
                     .open()) {
                 for (String end : List.of("yes", "no", "forgotten")) {
                     assertThat(router.place(end, Request.id(end)).answer().name()).as(end)
                             .isEqualTo(end.equals("no") ? "NO" : "YES");
                 }
                 assertThatThrownBy(() -> router.place("lost", Request.id("lost"))).hasMessage("no answer to commit");
-                assertThat(router.place("lost", Request.id("lost"))).as("repeated").isEqualTo(Told.yes());
+                assertThat(router.place("lost", Request.id("lost"))).as("repeated").isEqualTo(Told.committed());
                 for (String end : List.of("yes", "no", "forgotten", "lost")) {
                     String state = end.equals("no") ? "ROLLED_BACK null" : "COMMITTED null";
                     Eventually.holds(end + " is compared", LIMIT, () -> state(end).equals(state));

@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.holdfast.components.FreePort;
 import io.holdfast.examples.process.EmbeddedDatabase;
 import io.holdfast.examples.process.WorkDirectory;
-import io.holdfast.move.dtm.DtmClient;
-import io.holdfast.router.engine.Http;
-import io.holdfast.router.journal.Database;
+import io.holdfast.router.internal.dtm.DtmClient;
+import io.holdfast.router.internal.dtm.Http;
+import io.holdfast.router.internal.journal.Database;
 import io.holdfast.testkit.component.MariaDbServer;
 import io.holdfast.testkit.component.RedisServer;
 import io.holdfast.tests.process.Cli;
@@ -124,7 +124,7 @@ class TakeoverIT {
     }
 
     private static long unfinished(Http engine) throws Exception {
-        return new DtmClient(engine, List.of()).unfinished().size();
+        return new DtmClient(engine).unfinished().size();
     }
 
     private static void requireDtm() {
@@ -208,7 +208,7 @@ class TakeoverIT {
             Eventually.pass(125_000);
 
             Cli cli = new Cli(directory);
-            String[] command = {"move", "takeover", "--do", "-f",
+            String[] command = {"migrate", "takeover", "--do", "--callers-moved", "-f",
                     directory.resolve("move.yaml").toString()};
             Random random = new Random(1);
             for (int kill = 0; kill < KILLS; kill++) {
@@ -268,6 +268,6 @@ class TakeoverIT {
         Http fresh = new Http(holdfast.url(), "");
         assertThat(fresh.post("/api/dtmsvr/submit", saga).text()).contains("current status 'succeed'");
         assertThat(fresh.post("/api/dtmsvr/prepareWorkflow", workflow).text()).contains("NDI=");
-        assertThat(new DtmClient(fresh, List.of()).query("confirm-10000").transaction().status()).isEqualTo("succeed");
+        assertThat(new DtmClient(fresh).query("confirm-10000").transaction().status()).isEqualTo("succeed");
     }
 }

@@ -8,8 +8,8 @@ import io.holdfast.examples.process.ChildProcess;
 import io.holdfast.examples.process.JavaProcess;
 import io.holdfast.examples.process.WorkDirectory;
 import io.holdfast.router.engine.EngineException;
-import io.holdfast.router.engine.Http;
-import io.holdfast.router.journal.Database;
+import io.holdfast.router.internal.dtm.Http;
+import io.holdfast.router.internal.journal.Database;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -30,7 +30,7 @@ import java.util.function.BooleanSupplier;
 
 /**
  * Moves the orders of a run from an old engine to Holdfast, as an operator does: a guard watches and advances by itself. When it has gone
- * back, this types {@code holdfast move advance} again.
+ * back, this types {@code holdfast migrate advance} again.
  *
  * @param journal JDBC URL
  * @param old     address of the old engine
@@ -94,7 +94,7 @@ record Mover(WorkDirectory directory, String mainClass, String journal, URI old,
     }
 
     private JavaProcess command(String name, String... arguments) {
-        List<String> all = new ArrayList<>(List.of("move"));
+        List<String> all = new ArrayList<>(List.of("migrate"));
         all.addAll(List.of(arguments));
         all.addAll(List.of("-f", settings.toString()));
         return new JavaProcess(name, JVM_FLAGS, mainClass, all);

@@ -44,8 +44,8 @@ final class RoutedPlacement implements Placement {
 
     private static Told told(Outcome outcome) {
         return switch (outcome.told()) {
-            case CONFIRMED -> Told.yes();
-            case REJECTED -> Told.no(outcome.reason());
+            case CONFIRMED -> Told.committed();
+            case REJECTED -> Told.rejected(outcome.reason());
             case UNKNOWN -> Told.unknown();
         };
     }

@@ -50,7 +50,7 @@ class RouteIT {
                     """.formatted(connection.getMetaData().getURL() + "?user=postgres", old.server().address(),
                     fresh.address()));
             Path plan = place.resolve("plan.txt");
-            HoldfastProcess.command(plan, "move", "plan", "-f", settings.toString()).waitFor();
+            HoldfastProcess.command(plan, "migrate", "plan", "-f", settings.toString()).waitFor();
             String said = Files.readString(plan);
             assertThat(said).contains("create table");
             statement.execute(said.substring(said.indexOf("create table"), said.lastIndexOf(");") + 2));

@@ -191,7 +191,7 @@ final class Scenario {
     void takeOver() throws Exception {
         phase("takeover");
         // Some workflows began before their shops used the proxies.
-        migration.runUntilAccepted("takeover", "--all-workflows");
+        migration.runUntilAccepted("takeover", "--callers-moved");
         assertThat(ledger.rows(UNFINISHED_ON_DTM)).as("unfinished on dtm").isEmpty();
         assertThat(migration.gids("")).as("on the cluster").containsAll(ledger.gids(STUCK));
         platform.endOutage();
@@ -212,7 +212,7 @@ final class Scenario {
 
     /** All flows ran on dtm directly until the proxies were deployed. */
     private static String[] finishOptions() {
-        return Stream.concat(Stream.of("--quiet=10s", "--look=1s"),
+        return Stream.concat(Stream.of("--quiet=10s"),
                 DtmPlatform.FLOWS.stream().map(flow -> "--moved=" + flow)).toArray(String[]::new);
     }
 

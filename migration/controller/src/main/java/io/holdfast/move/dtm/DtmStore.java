@@ -1,6 +1,0 @@
-package io.holdfast.move.dtm;
-
-/** Where a dtm keeps its transactions. Holdfast lists them as a SQL store does. */
-public enum DtmStore {
-    SQL, REDIS, BOLT
-}
