@@ -24,6 +24,7 @@
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
     <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-move</artifactId></dependency>
+    <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-proxy</artifactId></dependency>
     <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-examples</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-bench</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-simulator</artifactId><scope>runtime</scope></dependency>

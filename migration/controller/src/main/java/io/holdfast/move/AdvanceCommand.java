@@ -1,7 +1,9 @@
 package io.holdfast.move;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.holdfast.move.settings.Step;
+import io.holdfast.migration.MigrationException;
+import io.holdfast.migration.MigrationOptions;
+import io.holdfast.migration.settings.Step;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -23,7 +25,7 @@ final class AdvanceCommand implements Callable<Integer> {
             @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> warnings) {}
 
     @Mixin
-    private final MoveOptions options = new MoveOptions();
+    private final MigrationOptions options = new MigrationOptions();
 
     @Parameters(paramLabel = "STEP", arity = "0..1", description = "Target step, for example 5%%. Specify the current step to apply changed settings without shifting traffic.")
     private @Nullable String step;
@@ -35,13 +37,13 @@ final class AdvanceCommand implements Callable<Integer> {
     public Integer call() {
         Step named = options.step(step);
         options.requireText(reason);
-        try (Context context = options.open()) {
+        try (Context context = options.open(Context::new)) {
             // The step builds on the latest write to etcd, even if no other process has imported it.
             context.etcd().reconcile();
             Situation now = Situation.of(context);
             Step to = named == null ? context.settings().after(now.step()) : named;
             if (to == null) {
-                throw new MoveException(
+                throw new MigrationException(
                         "there is no step after " + now.step() + " in the configured steps. Next: holdfast migrate "
                                 + (now.step() != null && now.step().kind() == Step.Kind.DRAIN
                                         ? "finish --key FILE"
@@ -67,7 +69,7 @@ final class AdvanceCommand implements Callable<Integer> {
                 options.print(lines, new Blocked(false, obstacles));
                 return MoveCommand.FOUND;
             }
-            long revision = Changes.go(context, now.row().revision(), context.settings(), to, true, MoveOptions.user(),
+            long revision = Changes.go(context, now.row().revision(), context.settings(), to, true, MigrationOptions.user(),
                     reason == null ? "advance" : reason);
             List<String> warnings = Stream.concat(uncopied.stream(), context.etcd().reconcile().stream()).toList();
             long switched = Changes.awaitSwitch(context, revision);

@@ -1,8 +1,8 @@
 package io.holdfast.move;
 
+import io.holdfast.migration.dtm.MigrationApi;
+import io.holdfast.migration.settings.UpstreamSettings;
 import io.holdfast.move.data.OpenRow;
-import io.holdfast.move.dtm.MigrationApi;
-import io.holdfast.move.settings.UpstreamSettings;
 import io.holdfast.router.engine.EngineException;
 import io.holdfast.router.internal.dtm.DtmTransaction;
 import io.holdfast.router.internal.dtm.Http;

@@ -1,11 +1,11 @@
 package io.holdfast.move;
 
+import io.holdfast.migration.settings.Settings;
+import io.holdfast.migration.settings.UpstreamSettings;
 import io.holdfast.move.data.Side;
 import io.holdfast.move.gate.GateRules;
 import io.holdfast.move.gate.Verdict;
 import io.holdfast.move.gate.Verdict.Level;
-import io.holdfast.move.settings.Settings;
-import io.holdfast.move.settings.UpstreamSettings;
 import io.holdfast.router.engine.EngineException;
 import io.holdfast.router.internal.dtm.DtmClient;
 import java.util.List;

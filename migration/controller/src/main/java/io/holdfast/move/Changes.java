@@ -1,9 +1,10 @@
 package io.holdfast.move;
 
-import io.holdfast.move.data.Completion;
-import io.holdfast.move.settings.Settings;
-import io.holdfast.move.settings.Step;
-import io.holdfast.move.settings.UpstreamSettings;
+import io.holdfast.migration.MigrationException;
+import io.holdfast.migration.journal.Completion;
+import io.holdfast.migration.settings.Settings;
+import io.holdfast.migration.settings.Step;
+import io.holdfast.migration.settings.UpstreamSettings;
 import io.holdfast.router.internal.journal.Change;
 import io.holdfast.router.internal.journal.RulesRow;
 import io.holdfast.router.rules.Rule;
@@ -31,7 +32,7 @@ final class Changes {
      * @param after  the revision that was judged: a change since then, such as a way back, stays
      * @param goesOn whether a guard may go on from there by itself
      * @return the revision
-     * @throws MoveException if the rules have changed since then, or a rule contradicts the step
+     * @throws MigrationException if the rules have changed since then, or a rule contradicts the step
      */
     static long go(Context context, long after, Settings settings, Step to, boolean goesOn, String by, String reason) {
         Rules base = context.history().beforeTheWayBack();
@@ -41,7 +42,7 @@ final class Changes {
         Share catchAll = base.forAll();
         if (catchAll != null && catchAll.weight() > 0
                 && settings.others().stream().anyMatch(other -> other.name().equals(catchAll.upstream()))) {
-            throw new MoveException("step " + to + " would replace the catch-all rule for " + catchAll.upstream()
+            throw new MigrationException("step " + to + " would replace the catch-all rule for " + catchAll.upstream()
                     + ". Change it first: holdfast migrate rules FILE");
         }
         Rules next = to.applyTo(base, settings.service() + "-" + (after + 1), remainder(settings, base).name(),
@@ -62,7 +63,7 @@ final class Changes {
     private static void requireNothingStays(Rules rules, Settings settings) {
         for (Rule rule : rules.rules()) {
             if (!rule.isForAll() && (settings.isSource(rule.share().upstream()) || rule.share().weight() < Share.ALL)) {
-                throw new MoveException(
+                throw new MigrationException(
                         "cannot advance to 100% while a rule keeps traffic on the old engine: merchants "
                                 + rule.merchants()
                                 + ", domains " + rule.domains() + ". Change it first: holdfast migrate rules FILE");
@@ -93,10 +94,10 @@ final class Changes {
                         idleSinceMillis));
     }
 
-    /** @throws MoveException if there is a newer revision */
+    /** @throws MigrationException if there is a newer revision */
     static long enter(Context context, long after, Change change) {
         if (!context.rules().enter(after, change)) {
-            throw new MoveException("the rules were changed concurrently, so this change was not applied. Check "
+            throw new MigrationException("the rules were changed concurrently, so this change was not applied. Check "
                     + "holdfast migrate status and retry");
         }
         return after + 1;

@@ -1,6 +1,6 @@
 package io.holdfast.move;
 
-import io.holdfast.move.settings.Step;
+import io.holdfast.migration.settings.Step;
 import io.holdfast.router.internal.journal.Origin;
 import io.holdfast.router.internal.journal.Revision;
 import java.util.List;

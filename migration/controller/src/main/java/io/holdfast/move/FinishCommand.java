@@ -1,13 +1,16 @@
 package io.holdfast.move;
 
+import io.holdfast.migration.GidRules;
+import io.holdfast.migration.MigrationException;
+import io.holdfast.migration.MigrationOptions;
+import io.holdfast.migration.settings.Settings;
+import io.holdfast.migration.settings.Step;
+import io.holdfast.migration.settings.UpstreamSettings;
 import io.holdfast.move.data.Evidence;
 import io.holdfast.move.gate.GateRules;
 import io.holdfast.move.gate.Verdict;
 import io.holdfast.move.report.Report;
 import io.holdfast.move.report.Signature;
-import io.holdfast.move.settings.Settings;
-import io.holdfast.move.settings.Step;
-import io.holdfast.move.settings.UpstreamSettings;
 import io.holdfast.router.engine.EngineException;
 import io.holdfast.router.internal.dtm.DtmClient;
 import io.holdfast.router.rules.Share;
@@ -41,7 +44,7 @@ final class FinishCommand implements Callable<Integer> {
     record Finished(String report, String signature) {}
 
     @Mixin
-    private final MoveOptions options = new MoveOptions();
+    private final MigrationOptions options = new MigrationOptions();
 
     @Mixin
     private final HandoverOptions handover = new HandoverOptions();
@@ -65,7 +68,7 @@ final class FinishCommand implements Callable<Integer> {
         Duration silence = Duration.ofMillis(options.millis("--quiet", quiet));
         PrivateKey signer = Signature.key(key);
         requireWritable();
-        try (Context context = options.open()) {
+        try (Context context = options.open(Context::new)) {
             step(context);
             journal(context);
             Set<String> waiting = backlogs(context).stream().flatMap(backlog -> backlog.entries().stream())
@@ -75,7 +78,7 @@ final class FinishCommand implements Callable<Integer> {
                     requireIdle(context, source, silence);
                 } catch (EngineException e) {
                     missing.add("cannot query " + context.settings().describe(source) + ": " + e.getMessage());
-                } catch (MoveException e) {
+                } catch (MigrationException e) {
                     missing.add(String.valueOf(e.getMessage()));
                 }
             }
@@ -125,15 +128,15 @@ final class FinishCommand implements Callable<Integer> {
     }
 
     private List<String> handOver(Context context) {
-        List<DtmClient> targets = context.settings().targets().stream().map(context::transactions).toList();
+        List<DtmClient> targets = context.targets();
         List<String> lines = new ArrayList<>();
         for (UpstreamSettings source : context.settings().sources()) {
             try {
                 if (!source.isReading()) {
-                    lines.addAll(handover.handOver(Preparation.sourceName(context, source),
+                    lines.addAll(handover.handOver(GidRules.sourceName(context, source),
                             context.transactions(source), targets));
                 }
-            } catch (EngineException | MoveException e) {
+            } catch (EngineException | MigrationException e) {
                 missing.add(
                         "cannot copy the outcomes of " + context.settings().describe(source) + ": " + e.getMessage());
             }
@@ -215,10 +218,10 @@ final class FinishCommand implements Callable<Integer> {
         long mismatches = context.evidence().mismatches(name).all();
         require(mismatches == 0, GateRules.needReview(mismatches) + ": holdfast migrate status");
         // A monthly job is silent for long.
-        List<Evidence.Flow> strangers = context.evidence().flowsWithoutLibrary().stream()
+        List<Evidence.Flow> bypassing = context.evidence().flowsWithoutLibrary().stream()
                 .filter(flow -> !moved.contains(flow.path())).toList();
-        require(strangers.isEmpty(), "these flows bypassed the router and ran on " + name + " during the migration: "
-                + strangers.stream().map(flow -> flow.path() + " (" + Text.time(flow.agoMillis()) + " ago)")
+        require(bypassing.isEmpty(), "these flows bypassed the router and ran on " + name + " during the migration: "
+                + bypassing.stream().map(flow -> flow.path() + " (" + Text.time(flow.agoMillis()) + " ago)")
                         .collect(Collectors.joining(", "))
                 + ". Confirm each migrated or retired flow with --moved FLOW");
     }

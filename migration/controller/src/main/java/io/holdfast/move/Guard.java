@@ -1,5 +1,9 @@
 package io.holdfast.move;
 
+import io.holdfast.migration.MigrationException;
+import io.holdfast.migration.settings.Settings;
+import io.holdfast.migration.settings.Step;
+import io.holdfast.migration.settings.UpstreamSettings;
 import io.holdfast.move.check.BypassScan;
 import io.holdfast.move.check.Checker;
 import io.holdfast.move.check.Checker.Watched;
@@ -8,9 +12,6 @@ import io.holdfast.move.data.GuardMark;
 import io.holdfast.move.etcd.EtcdStatus;
 import io.holdfast.move.gate.Verdict;
 import io.holdfast.move.gate.Verdict.Level;
-import io.holdfast.move.settings.Settings;
-import io.holdfast.move.settings.Step;
-import io.holdfast.move.settings.UpstreamSettings;
 import io.holdfast.router.internal.journal.Change;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -67,7 +68,7 @@ final class Guard implements AutoCloseable {
     }
 
     private static Watched watch(Context context, UpstreamSettings upstream) {
-        Origins.Strangers bypassing = (flow, agoMillis) -> {
+        Origins.BypassListener bypassing = (flow, agoMillis) -> {
             if (context.settings().isSource(upstream.name())) {
                 context.records().flow(flow, agoMillis);
             }
@@ -187,7 +188,7 @@ final class Guard implements AutoCloseable {
         }
         List<String> uncopied = Preparation.run(context, LOG::info);
         if (!uncopied.isEmpty()) {
-            throw new MoveException(String.join("; ", uncopied));
+            throw new MigrationException(String.join("; ", uncopied));
         }
         long revision = Changes.go(context, now.row().revision(), now.settings(), next, true, Changes.GUARD,
                 "all gates passed");

@@ -1,7 +1,8 @@
 package io.holdfast.move;
 
 import io.holdfast.config.ConfigException;
-import io.holdfast.move.web.ListenOptions;
+import io.holdfast.migration.MigrationOptions;
+import io.holdfast.migration.web.ListenOptions;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -18,7 +19,7 @@ final class GuardCommand implements Callable<Integer> {
     record Listening(String url) {}
 
     @Mixin
-    private final MoveOptions options = new MoveOptions();
+    private final MigrationOptions options = new MigrationOptions();
 
     @Mixin
     private final ListenOptions listen = new ListenOptions();
@@ -28,7 +29,7 @@ final class GuardCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        try (Context context = options.open();
+        try (Context context = options.open(Context::new);
                 var _ = context.etcd().follow();
                 Guard guard = new Guard(context);
                 GuardPage page = new GuardPage(guard, context, listen, port)) {

@@ -1,17 +1,18 @@
 package io.holdfast.move;
 
 import com.linecorp.armeria.common.AggregatedHttpRequest;
+import com.linecorp.armeria.common.HttpData;
 import com.linecorp.armeria.common.HttpMethod;
 import com.linecorp.armeria.common.HttpResponse;
 import com.linecorp.armeria.common.HttpStatus;
+import com.linecorp.armeria.common.ResponseHeaders;
 import io.holdfast.console.ConsoleFiles;
+import io.holdfast.migration.MigrationOptions;
+import io.holdfast.migration.json.JsonCodec;
+import io.holdfast.migration.web.ListenOptions;
+import io.holdfast.migration.web.WebServer;
 import io.holdfast.move.data.OpenRow;
 import io.holdfast.move.etcd.EtcdStatus;
-import io.holdfast.move.json.JsonCodec;
-import io.holdfast.move.web.ListenOptions;
-import io.holdfast.move.web.WebServer;
-import io.holdfast.move.web.WebServer.Reply;
-import io.holdfast.move.web.WebServer.Request;
 import io.holdfast.router.journal.JournalException;
 import java.io.IOException;
 import java.util.List;
@@ -46,8 +47,11 @@ final class GuardPage implements AutoCloseable {
 
     private HttpResponse serve(String path, AggregatedHttpRequest request) {
         boolean isRead = request.method() == HttpMethod.GET || request.method() == HttpMethod.HEAD;
-        if (!isRead || !ConsoleFiles.covers(path)) {
-            return WebServer.answer(this::answer, request);
+        if (!isRead) {
+            return text(405, "allowed: GET, HEAD");
+        }
+        if (!ConsoleFiles.covers(path)) {
+            return status(path);
         }
         // The console's other pages need the API of a coordinator.
         return path.equals(ConsoleFiles.PATH) || path.equals(ConsoleFiles.PATH + "index.html")
@@ -55,38 +59,41 @@ final class GuardPage implements AutoCloseable {
                 : console.serve(path, request.headers());
     }
 
-    private Reply answer(Request request) {
-        if (!List.of("GET", "HEAD").contains(request.method())) {
-            return text(405, "allowed: GET, HEAD");
-        }
-        String path = String.valueOf(request.uri().getPath());
+    private HttpResponse status(String path) {
         if (!PATHS.contains(path)) {
             return text(404, "allowed: " + String.join(", ", PATHS) + ", " + ConsoleFiles.PATH);
         }
         Situation now = guard.latest();
         if (now == null) {
-            return text(503, "no recent gate evaluation is available. " + MoveOptions.clean(guard.problem()));
+            return text(503, "no recent gate evaluation is available. " + MigrationOptions.clean(guard.problem()));
         }
         try {
             return show(path, now);
         } catch (JournalException e) {
-            return text(503, MoveOptions.clean(String.valueOf(e.getMessage())));
+            return text(503, MigrationOptions.clean(String.valueOf(e.getMessage())));
         }
     }
 
-    private static Reply text(int status, String text) {
-        return new Reply(status, "text/plain; charset=utf-8", text);
+    private static HttpResponse response(int status, String type, String text) {
+        HttpData body = HttpData.ofUtf8(text);
+        return HttpResponse.of(ResponseHeaders.builder(status).add("content-type", type)
+                .add("content-security-policy", "default-src 'none'; style-src 'unsafe-inline'")
+                .contentLength(body.length()).build(), body);
     }
 
-    private Reply show(String path, Situation now) {
+    private static HttpResponse text(int status, String text) {
+        return response(status, "text/plain; charset=utf-8", text);
+    }
+
+    private HttpResponse show(String path, Situation now) {
         return switch (path) {
             case "/status.json" ->
-                new Reply(200, "application/json", JsonCodec.write(
+                response(200, "application/json", JsonCodec.write(
                         new StatusCommand.Status(StatusDocument.of(now, problems()), guard.etcd().orElse(null),
                                 context.isFinished(), List.of(), new ClosedGates(context).current().orElse(""),
                                 List.of())));
-            case "/metrics" -> new Reply(200, "text/plain; version=0.0.4; charset=utf-8", MigrationMetrics.scrape(now));
-            default -> new Reply(200, "text/html; charset=utf-8", page(now));
+            case "/metrics" -> response(200, "text/plain; version=0.0.4; charset=utf-8", MigrationMetrics.scrape(now));
+            default -> response(200, "text/html; charset=utf-8", page(now));
         };
     }
 
@@ -99,7 +106,7 @@ final class GuardPage implements AutoCloseable {
         Stream.concat(StatusText.lines(now, problems(), context.isFinished()).stream(),
                 Stream.concat(new ClosedGates(context).current().map(report -> "  ! " + report).stream(),
                         guard.etcd().map(EtcdStatus::line).stream()))
-                .forEach(line -> text.append(escaped(MoveOptions.clean(line))).append('\n'));
+                .forEach(line -> text.append(escaped(MigrationOptions.clean(line))).append('\n'));
         return """
                 <!doctype html><html lang="en"><meta charset="utf-8"><meta http-equiv="refresh" content="5">
                 <title>%s: %s</title><style>body{font:15px/1.6 ui-monospace,monospace;margin:2em;color-scheme:light dark}</style>

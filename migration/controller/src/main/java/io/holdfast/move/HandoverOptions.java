@@ -1,7 +1,9 @@
 package io.holdfast.move;
 
-import io.holdfast.move.dtm.GidExpiry;
-import io.holdfast.move.settings.TimeText;
+import io.holdfast.migration.GidRules;
+import io.holdfast.migration.MigrationException;
+import io.holdfast.migration.dtm.GidExpiry;
+import io.holdfast.migration.settings.TimeText;
 import io.holdfast.router.engine.EngineException;
 import io.holdfast.router.internal.dtm.DtmClient;
 import java.time.Duration;
@@ -49,12 +51,12 @@ final class HandoverOptions {
 
     /** Copies the outcomes. Returns the lines that report it. */
     List<String> handOver(String sourceName, DtmClient source, List<DtmClient> targets) throws EngineException {
-        Preparation.copyGidCase(source, targets);
-        Optional<GidExpiry> expiry = Preparation.storeGidExpiry(sourceName,
+        GidRules.copyCase(source, targets);
+        Optional<GidExpiry> expiry = GidRules.storeExpiry(sourceName,
                 gidExpiry == null ? GidExpiry.of(source) : Optional.of(gidExpiry), targets);
         OutcomeCopy.Result result = new OutcomeCopy(source, targets).run();
         if (!result.conflicts().isEmpty() && !acceptsConflicts) {
-            throw new MoveException("gids that belong to different transactions on dtm and on Holdfast ("
+            throw new MigrationException("gids that belong to different transactions on dtm and on Holdfast ("
                     + result.conflicts().size()
                     + (result.conflicts().size() < OutcomeCopy.MAX_CONFLICTS ? "" : " or more") + "): "
                     + String.join(", ", result.conflicts().stream().limit(MAX_NAMED).toList())
@@ -62,7 +64,7 @@ final class HandoverOptions {
                     + " Otherwise review the business data, then pass --accept-conflicts");
         }
         if (!result.shadowed().isEmpty() && !acceptsConflicts) {
-            throw new MoveException(
+            throw new MigrationException(
                     "dtm on BoltDB may have skipped calls of these finished transactions, because each gid is a prefix of another ("
                             + result.shadowed().size() + "): "
                             + String.join(", ", result.shadowed().stream().limit(MAX_NAMED).toList())

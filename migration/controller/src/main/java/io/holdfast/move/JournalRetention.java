@@ -1,7 +1,7 @@
 package io.holdfast.move;
 
-import io.holdfast.move.dtm.MigrationApi;
-import io.holdfast.move.settings.UpstreamSettings;
+import io.holdfast.migration.dtm.MigrationApi;
+import io.holdfast.migration.settings.UpstreamSettings;
 import io.holdfast.router.engine.EngineException;
 import java.time.Duration;
 import java.util.List;

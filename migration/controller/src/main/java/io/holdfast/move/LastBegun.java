@@ -1,6 +1,7 @@
 package io.holdfast.move;
 
-import io.holdfast.move.check.RecentTransactions;
+import io.holdfast.migration.MigrationException;
+import io.holdfast.migration.dtm.RecentTransactions;
 import io.holdfast.move.dtm.Flows;
 import io.holdfast.router.engine.EngineException;
 import io.holdfast.router.internal.dtm.DtmClient;
@@ -44,7 +45,7 @@ final class LastBegun {
 
     private static void requireCreationTime(DtmTransaction transaction) {
         if (transaction.begunMillis().isEmpty()) {
-            throw new MoveException(
+            throw new MigrationException(
                     "cannot determine when " + transaction.gid() + " began on the old engine: create_time is \""
                             + transaction.createTime() + "\"; allowed: a timestamp such as 2026-01-31T12:00:00Z");
         }

@@ -1,7 +1,7 @@
 package io.holdfast.move;
 
+import io.holdfast.migration.settings.Step;
 import io.holdfast.move.data.Side;
-import io.holdfast.move.settings.Step;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;

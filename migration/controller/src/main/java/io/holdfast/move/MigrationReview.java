@@ -1,9 +1,10 @@
 package io.holdfast.move;
 
 import io.holdfast.config.ConfigException;
+import io.holdfast.migration.MigrationException;
+import io.holdfast.migration.settings.MoveFile;
 import io.holdfast.move.data.Evidence;
 import io.holdfast.move.data.OpenRow;
-import io.holdfast.move.settings.MoveFile;
 import io.holdfast.router.journal.JournalException;
 import java.nio.file.Path;
 import java.util.List;
@@ -18,7 +19,7 @@ public record MigrationReview(long mismatches, List<String> gids, boolean isCurr
 
     private static final int MAX_GIDS = 10_000;
 
-    /** @throws MoveException if the settings file or the journal cannot be read */
+    /** @throws MigrationException if the settings file or the journal cannot be read */
     public static MigrationReview read(Path file) {
         try (Context context = new Context(MoveFile.read(file), System::getenv)) {
             Evidence evidence = context.evidence();
@@ -26,7 +27,7 @@ public record MigrationReview(long mismatches, List<String> gids, boolean isCurr
                     evidence.problems(MAX_GIDS).stream().map(OpenRow::gid).toList(),
                     evidence.guard().isAlive() || context.isFinished());
         } catch (ConfigException | JournalException e) {
-            throw new MoveException(String.valueOf(e.getMessage()));
+            throw new MigrationException(String.valueOf(e.getMessage()));
         }
     }
 }

@@ -1,6 +1,5 @@
 package io.holdfast.move;
 
-import java.nio.file.Path;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -12,9 +11,6 @@ import picocli.CommandLine.Spec;
         PlanCommand.class, StatusCommand.class, AdvanceCommand.class, RollbackCommand.class, RulesCommand.class,
         SettleCommand.class, GuardCommand.class, TakeoverCommand.class, FinishCommand.class, SwitchCommand.class})
 public final class MoveCommand implements Runnable {
-
-    /** The file with the settings, unless an option names another one. */
-    static final Path DEFAULT_FILE = Path.of("move.yaml");
 
     @Spec
     @SuppressWarnings("NullAway.Init") // picocli sets it before it runs anything

@@ -1,6 +1,6 @@
 package io.holdfast.move;
 
-import io.holdfast.move.settings.EngineAccess;
+import io.holdfast.migration.settings.EngineAccess;
 import io.holdfast.router.internal.AvailabilityCheck;
 import java.util.List;
 import java.util.Map;

@@ -1,10 +1,11 @@
 package io.holdfast.move;
 
-import io.holdfast.move.check.RecentTransactions;
-import io.holdfast.move.dtm.DtmOutcome;
-import io.holdfast.move.dtm.MigrationApi;
+import io.holdfast.migration.MigrationException;
+import io.holdfast.migration.dtm.DtmOutcome;
+import io.holdfast.migration.dtm.MigrationApi;
+import io.holdfast.migration.dtm.RecentTransactions;
+import io.holdfast.migration.json.JsonCodec;
 import io.holdfast.move.dtm.ShadowedGids;
-import io.holdfast.move.json.JsonCodec;
 import io.holdfast.router.engine.EngineException;
 import io.holdfast.router.internal.dtm.DtmClient;
 import io.holdfast.router.internal.dtm.DtmStore;
@@ -49,7 +50,7 @@ final class OutcomeCopy {
     /**
      * Copies the outcomes within the targets' retention period.
      *
-     * @throws MoveException if the source is still in use
+     * @throws MigrationException if the source is still in use
      */
     Result run() throws EngineException {
         long started = System.nanoTime();
@@ -63,7 +64,7 @@ final class OutcomeCopy {
         // A list omits transactions that begin while it is read. The margin covers timestamps in whole seconds.
         copyWithin(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - started) + 2_000);
         if (copied > before) {
-            throw new MoveException("transactions began on " + source.url()
+            throw new MigrationException("transactions began on " + source.url()
                     + " while its outcomes were copied. Stop its callers and run the command again");
         }
         return new Result(copied, expired, conflicts, shadowed);
@@ -80,7 +81,7 @@ final class OutcomeCopy {
         while (recent.hasNext()) {
             for (DtmTransaction one : recent.next()) {
                 if (one.isOpen()) {
-                    throw new MoveException("transaction " + one.gid() + " is unfinished on " + source.url()
+                    throw new MigrationException("transaction " + one.gid() + " is unfinished on " + source.url()
                             + ". Let it finish and run the command again");
                 }
                 if (isBolt && shadowed.size() < MAX_CONFLICTS) {

@@ -1,17 +1,19 @@
 package io.holdfast.move;
 
-import io.holdfast.move.dtm.GidExpiry;
-import io.holdfast.move.dtm.MigrationApi;
+import io.holdfast.migration.MigrationOptions;
+import io.holdfast.migration.Tables;
+import io.holdfast.migration.dtm.GidExpiry;
+import io.holdfast.migration.dtm.MigrationApi;
+import io.holdfast.migration.settings.EngineAccess;
+import io.holdfast.migration.settings.Keys;
+import io.holdfast.migration.settings.Settings;
+import io.holdfast.migration.settings.Step;
+import io.holdfast.migration.settings.UpstreamSettings;
+import io.holdfast.migration.topics.Topics;
+import io.holdfast.migration.web.EngineConnections;
 import io.holdfast.move.plan.FlowFindings;
 import io.holdfast.move.plan.Services;
 import io.holdfast.move.plan.Survey;
-import io.holdfast.move.route.Upstream;
-import io.holdfast.move.settings.EngineAccess;
-import io.holdfast.move.settings.Keys;
-import io.holdfast.move.settings.Settings;
-import io.holdfast.move.settings.Step;
-import io.holdfast.move.settings.UpstreamSettings;
-import io.holdfast.move.topics.Topics;
 import io.holdfast.router.engine.EngineException;
 import io.holdfast.router.internal.dtm.DtmSubscriber;
 import io.holdfast.router.journal.JournalException;
@@ -37,7 +39,7 @@ final class PlanCommand implements Callable<Integer> {
     record Plan(List<String> missing, List<String> lines) {}
 
     @Mixin
-    private final MoveOptions options = new MoveOptions();
+    private final MigrationOptions options = new MigrationOptions();
 
     @Option(names = "--since", paramLabel = "TIME", description = "Skips finished transactions older than this, for example 7d (default: checks all).")
     private @Nullable String since;
@@ -48,7 +50,7 @@ final class PlanCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         long ageMillis = since == null ? Long.MAX_VALUE : options.millis("--since", since);
-        try (Context context = options.openWithoutTables()) {
+        try (Context context = options.openWithoutTables(Context::new)) {
             tables(context);
             settings(context.settings());
             engines(context, ageMillis);
@@ -68,7 +70,7 @@ final class PlanCommand implements Callable<Integer> {
 
     private void tables(Context context) {
         String journal = context.settings().shownJournal();
-        List<String> sql = new Tables(context).missing();
+        List<String> sql = new Tables(context.database()).missing();
         if (!sql.isEmpty()) {
             miss("journal tables. Run these statements in " + journal + ":");
             lines.addAll(sql);
@@ -189,8 +191,10 @@ final class PlanCommand implements Callable<Integer> {
     }
 
     private void grpc(Context context, UpstreamSettings upstream, boolean isUsed) {
-        if (upstream.isReading() || Upstream.servesGrpc(context.access(upstream))) {
-            return;
+        try (EngineConnections connections = new EngineConnections(context.access(upstream))) {
+            if (upstream.isReading() || connections.servesGrpc()) {
+                return;
+            }
         }
         String what = "gRPC access to " + context.settings().describe(upstream);
         if (!upstream.grpc().isEmpty()) {

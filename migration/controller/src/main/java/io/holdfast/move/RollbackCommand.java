@@ -1,7 +1,9 @@
 package io.holdfast.move;
 
-import io.holdfast.move.settings.Step;
-import io.holdfast.move.settings.UpstreamSettings;
+import io.holdfast.migration.MigrationException;
+import io.holdfast.migration.MigrationOptions;
+import io.holdfast.migration.settings.Step;
+import io.holdfast.migration.settings.UpstreamSettings;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -19,7 +21,7 @@ final class RollbackCommand implements Callable<Integer> {
     record RolledBack(boolean changed, long revision) {}
 
     @Mixin
-    private final MoveOptions options = new MoveOptions();
+    private final MigrationOptions options = new MigrationOptions();
 
     @Parameters(paramLabel = "STEP", arity = "0..1", description = "Earlier step to return to (default: full rollback). With a step, canaries stay on Holdfast.")
     private @Nullable String step;
@@ -33,11 +35,11 @@ final class RollbackCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         Step to = options.step(step);
-        try (Context context = options.openWithoutTables()) {
+        try (Context context = options.openWithoutTables(Context::new)) {
             if (to == null) {
                 requireAvailable(context, context.settings().old());
             }
-            long revision = to == null ? Changes.back(context, MoveOptions.user(), reason) : back(context, to);
+            long revision = to == null ? Changes.back(context, MigrationOptions.user(), reason) : back(context, to);
             String where = step == null
                     ? "All new requests are routed to " + context.settings().old().name()
                     : "Rolled back to " + step;
@@ -58,18 +60,18 @@ final class RollbackCommand implements Callable<Integer> {
         History.Present now = context.history().read();
         Step from = now.step();
         if (from == null || to.isAfter(from)) {
-            throw new MoveException("cannot roll back to " + to + ": "
+            throw new MigrationException("cannot roll back to " + to + ": "
                     + (from == null ? "all traffic is on the old engine" : "the current step is " + from)
                     + ". To move forward: holdfast migrate advance " + to);
         }
         requireAvailable(context, Changes.remainder(context.settings(), now.rules()));
-        return Changes.go(context, now.newest().revision(), context.settings(), to, false, MoveOptions.user(), reason);
+        return Changes.go(context, now.newest().revision(), context.settings(), to, false, MigrationOptions.user(), reason);
     }
 
     private void requireAvailable(Context context, UpstreamSettings receiver) {
         Optional<String> outage = isForced ? Optional.empty() : Outages.of(context.access(receiver));
         if (outage.isPresent()) {
-            throw new MoveException("cannot roll back because " + outage.get()
+            throw new MigrationException("cannot roll back because " + outage.get()
                     + ". Nothing was changed. To roll back anyway, add --force");
         }
     }

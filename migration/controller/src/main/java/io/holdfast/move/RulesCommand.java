@@ -2,7 +2,10 @@ package io.holdfast.move;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.holdfast.files.TextFile;
-import io.holdfast.move.settings.Step;
+import io.holdfast.migration.GidRules;
+import io.holdfast.migration.MigrationException;
+import io.holdfast.migration.MigrationOptions;
+import io.holdfast.migration.settings.Step;
 import io.holdfast.router.internal.journal.Change;
 import io.holdfast.router.internal.journal.RulesRow;
 import io.holdfast.router.rules.Rules;
@@ -29,7 +32,7 @@ final class RulesCommand implements Callable<Integer> {
     record Applied(long revision, @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> warnings) {}
 
     @Mixin
-    private final MoveOptions options = new MoveOptions();
+    private final MigrationOptions options = new MigrationOptions();
 
     @Parameters(paramLabel = "FILE", arity = "0..1", description = "JSON file with the new rules.")
     private @Nullable Path file;
@@ -42,7 +45,7 @@ final class RulesCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        try (Context context = options.open()) {
+        try (Context context = options.open(Context::new)) {
             RulesRow row = context.rules().latest();
             if (file == null) {
                 options.print(List.of(row.document().isEmpty() ? "{}" : row.document()),
@@ -56,7 +59,7 @@ final class RulesCommand implements Callable<Integer> {
                     ? Optional.empty()
                     : context.availability().obstacle(row.document(), document);
             if (outage.isPresent()) {
-                throw new MoveException("cannot apply " + file + " because " + outage.get()
+                throw new MigrationException("cannot apply " + file + " because " + outage.get()
                         + ". Nothing was changed. To apply it anyway, add --force");
             }
             // A rollback must not wait for an engine.
@@ -66,7 +69,7 @@ final class RulesCommand implements Callable<Integer> {
                             : List.of();
             options.printText(warnings);
             long revision = Changes.enter(context, row.revision(),
-                    Change.override(document, MoveOptions.user(), reason));
+                    Change.override(document, MigrationOptions.user(), reason));
             String fresh = context.settings().fresh().name();
             options.print(List.of("revision " + revision + " is active"
                     + (Step.sendsTo(rules, fresh) ? "" : "; it routes no traffic to " + fresh)),
@@ -78,9 +81,9 @@ final class RulesCommand implements Callable<Integer> {
 
     /** During an outage, failures are only warnings: traffic must be able to leave the failed engine, and the proxy retries the copy. */
     private List<String> prepare(Context context) {
-        List<String> problems = Preparation.copyGidRules(context);
+        List<String> problems = GidRules.copy(context);
         if (!problems.isEmpty() && context.engines().stream().allMatch(engine -> Outages.of(engine).isEmpty())) {
-            throw new MoveException("cannot apply " + file + ": " + String.join("; ", problems)
+            throw new MigrationException("cannot apply " + file + ": " + String.join("; ", problems)
                     + ". The rules were not changed. To apply them anyway, add --force");
         }
         return problems;
@@ -89,7 +92,7 @@ final class RulesCommand implements Callable<Integer> {
     private static void requireKnownUpstreams(Rules rules, List<String> known, Path file) {
         for (String upstream : rules.upstreams()) {
             if (!known.contains(upstream)) {
-                throw new MoveException(file + " refers to the unknown upstream " + upstream + "; allowed: "
+                throw new MigrationException(file + " refers to the unknown upstream " + upstream + "; allowed: "
                         + String.join(", ", known));
             }
         }
@@ -102,7 +105,7 @@ final class RulesCommand implements Callable<Integer> {
                     ? Files.readString(file)
                     : TextFile.read(file));
         } catch (RulesException e) {
-            throw new MoveException(file + " " + e.getMessage());
+            throw new MigrationException(file + " " + e.getMessage());
         } catch (IOException e) {
             throw new IOException(file + " cannot be read: " + e.getMessage(), e);
         }

@@ -1,5 +1,7 @@
 package io.holdfast.move;
 
+import io.holdfast.migration.MigrationException;
+import io.holdfast.migration.MigrationOptions;
 import io.holdfast.move.data.OpenRow;
 import io.holdfast.move.takeover.TakeoverJournal;
 import io.holdfast.router.engine.Engine;
@@ -25,7 +27,7 @@ final class SettleCommand implements Callable<Integer> {
     private record Resolution(OpenRow row, boolean isImported, boolean isCommitted) {}
 
     @Mixin
-    private final MoveOptions options = new MoveOptions();
+    private final MigrationOptions options = new MigrationOptions();
 
     @Parameters(paramLabel = "REQUEST", arity = "1..*", description = "One or more gids reported by status.")
     private List<String> gids = new ArrayList<>();
@@ -36,7 +38,7 @@ final class SettleCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         options.requireText(reason);
-        try (Context context = options.open()) {
+        try (Context context = options.open(Context::new)) {
             List<Resolution> resolutions = gids.stream().distinct().map(gid -> resolve(context, gid)).toList();
             List<Settled> settled = new ArrayList<>();
             for (Resolution resolution : resolutions) {
@@ -45,7 +47,7 @@ final class SettleCommand implements Callable<Integer> {
                     new TakeoverJournal(context.evidence(), context.records(), row.upstream(),
                             context.settings().fresh().name()).complete(row.gid());
                 }
-                context.records().settle(row.id(), MoveOptions.user() + ": " + reason, resolution.isCommitted());
+                context.records().settle(row.id(), MigrationOptions.user() + ": " + reason, resolution.isCommitted());
                 options.printText(List.of(row.gid() + " is settled. Business data was not changed."));
                 settled.add(new Settled(row.gid(), true));
             }
@@ -58,10 +60,10 @@ final class SettleCommand implements Callable<Integer> {
     private static Resolution resolve(Context context, String gid) {
         OpenRow row = context.evidence().find(JournalId.ofGid(gid));
         if (row == null || !row.gid().equals(gid)) {
-            throw new MoveException("the journal has no request " + MoveOptions.clean(gid));
+            throw new MigrationException("the journal has no request " + MigrationOptions.clean(gid));
         }
         if (row.problem() == null && !row.isTaken()) {
-            throw new MoveException(gid + " does not need manual review; its journal state is " + row.state());
+            throw new MigrationException(gid + " does not need manual review; its journal state is " + row.state());
         }
         String target = context.settings().fresh().name();
         boolean isImported = row.isTaken() && status(context, target, gid) != Status.UNKNOWN;
@@ -71,7 +73,7 @@ final class SettleCommand implements Callable<Integer> {
         String owner = isImported ? target : row.upstream();
         Status status = status(context, owner, gid);
         if (status == Status.UNDECIDED) {
-            throw new MoveException("cannot settle " + gid + ": it is undecided on " + owner
+            throw new MigrationException("cannot settle " + gid + ": it is undecided on " + owner
                     + " and can still commit. Wait for the decision, or stop the transaction there");
         }
         return new Resolution(row, isImported, status.isCommit());
@@ -80,13 +82,13 @@ final class SettleCommand implements Callable<Integer> {
     private static Status status(Context context, String upstream, String gid) {
         Engine engine = context.engines().stream().filter(one -> one.settings().name().equals(upstream))
                 .findFirst()
-                .orElseThrow(() -> new MoveException(
+                .orElseThrow(() -> new MigrationException(
                         "cannot settle " + gid + ": the settings do not define its upstream " + upstream))
                 .engine();
         try {
             return engine.find(gid).status();
         } catch (EngineException e) {
-            throw new MoveException("cannot settle " + gid + ": " + upstream + " cannot be queried: " + e.getMessage());
+            throw new MigrationException("cannot settle " + gid + ": " + upstream + " cannot be queried: " + e.getMessage());
         }
     }
 }

@@ -1,5 +1,8 @@
 package io.holdfast.move;
 
+import io.holdfast.migration.settings.Settings;
+import io.holdfast.migration.settings.Settings.Gates;
+import io.holdfast.migration.settings.Step;
 import io.holdfast.move.data.Evidence;
 import io.holdfast.move.data.Evidence.Copies;
 import io.holdfast.move.data.Evidence.Mismatches;
@@ -10,9 +13,6 @@ import io.holdfast.move.gate.GateInputs;
 import io.holdfast.move.gate.GateRules;
 import io.holdfast.move.gate.Verdict;
 import io.holdfast.move.gate.Verdict.Level;
-import io.holdfast.move.settings.Settings;
-import io.holdfast.move.settings.Settings.Gates;
-import io.holdfast.move.settings.Step;
 import io.holdfast.router.internal.journal.RulesRow;
 import io.holdfast.router.journal.JournalException;
 import io.holdfast.router.rules.Rules;

@@ -2,6 +2,7 @@ package io.holdfast.move;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import io.holdfast.migration.MigrationOptions;
 import io.holdfast.move.data.OpenRow;
 import io.holdfast.move.etcd.EtcdStatus;
 import io.holdfast.router.rules.Choice;
@@ -31,7 +32,7 @@ final class StatusCommand implements Callable<Integer> {
     record Route(String key, String upstream, String why) {}
 
     @Mixin
-    private final MoveOptions options = new MoveOptions();
+    private final MigrationOptions options = new MigrationOptions();
 
     @Option(names = "--key", paramLabel = "USER", description = "Shows which engine this routing key selects, and by which rule.")
     private @Nullable String key;
@@ -47,7 +48,7 @@ final class StatusCommand implements Callable<Integer> {
         if (key == null && (merchant != null || domain != null)) {
             throw options.usage("--merchant and --domain require --key");
         }
-        try (Context context = options.open()) {
+        try (Context context = options.open(Context::new)) {
             String user = key;
             if (user != null) {
                 return where(context, user);

@@ -2,10 +2,10 @@ package io.holdfast.move;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
+import io.holdfast.migration.settings.Step;
 import io.holdfast.move.data.OpenRow;
 import io.holdfast.move.data.Side;
 import io.holdfast.move.gate.Verdict;
-import io.holdfast.move.settings.Step;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;

@@ -1,8 +1,8 @@
 package io.holdfast.move;
 
+import io.holdfast.migration.settings.Step;
 import io.holdfast.move.data.OpenRow;
 import io.holdfast.move.data.Side;
-import io.holdfast.move.settings.Step;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

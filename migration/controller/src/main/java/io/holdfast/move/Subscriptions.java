@@ -1,8 +1,8 @@
 package io.holdfast.move;
 
-import io.holdfast.move.route.SharedTopics;
-import io.holdfast.move.settings.UpstreamSettings;
-import io.holdfast.move.topics.Topics;
+import io.holdfast.migration.settings.UpstreamSettings;
+import io.holdfast.migration.topics.SharedTopics;
+import io.holdfast.migration.topics.Topics;
 import io.holdfast.router.engine.EngineException;
 import io.holdfast.router.journal.JournalException;
 import java.util.ArrayList;

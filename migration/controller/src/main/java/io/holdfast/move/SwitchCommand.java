@@ -2,10 +2,12 @@ package io.holdfast.move;
 
 import io.holdfast.api.Mode;
 import io.holdfast.config.ConfigException;
-import io.holdfast.move.settings.EngineAccess;
-import io.holdfast.move.settings.TimeText;
-import io.holdfast.move.settings.UpstreamSettings;
-import io.holdfast.move.topics.Topics;
+import io.holdfast.migration.MigrationException;
+import io.holdfast.migration.MigrationOptions;
+import io.holdfast.migration.settings.EngineAccess;
+import io.holdfast.migration.settings.TimeText;
+import io.holdfast.migration.settings.UpstreamSettings;
+import io.holdfast.migration.topics.Topics;
 import io.holdfast.router.engine.EngineException;
 import io.holdfast.router.internal.dtm.DtmClient;
 import io.holdfast.router.internal.dtm.DtmStore;
@@ -59,7 +61,7 @@ final class SwitchCommand implements Callable<Integer> {
         try {
             requireIdle(source);
             if (!handover.hasGidExpiry() && source.store() == DtmStore.BOLT) {
-                throw new MoveException(
+                throw new MigrationException(
                         "dtm on BoltDB forgets finished gids. Pass its DataExpire, by default --gid-expiry 7d, or --gid-expiry never if no client reuses a gid");
             }
 
@@ -71,20 +73,20 @@ final class SwitchCommand implements Callable<Integer> {
             print(List.of("Stop dtm, then point its clients at " + target.url() + "."));
             return ExitCode.OK;
         } catch (EngineException e) {
-            throw new MoveException("the switch is incomplete: " + e.getMessage());
+            throw new MigrationException("the switch is incomplete: " + e.getMessage());
         }
     }
 
     private void requireIdle(DtmClient source) throws EngineException {
         Set<String> flows = new LastBegun(source).flowsWithin(quietPeriod());
         if (!flows.isEmpty()) {
-            throw new MoveException(
+            throw new MigrationException(
                     "these flows began transactions on dtm in the last " + quiet + ": " + String.join("; ", flows)
                             + ". Stop its callers, wait, and run the command again");
         }
         List<DtmTransaction> unfinished = source.unfinished();
         if (!unfinished.isEmpty()) {
-            throw new MoveException("dtm has not finished " + Text.transactions(unfinished.size()) + ", such as "
+            throw new MigrationException("dtm has not finished " + Text.transactions(unfinished.size()) + ", such as "
                     + unfinished.getFirst().gid()
                     + ". Let them finish, and run the command again");
         }
@@ -134,7 +136,7 @@ final class SwitchCommand implements Callable<Integer> {
     }
 
     private void print(List<String> lines) {
-        lines.forEach(line -> spec.commandLine().getOut().println(MoveOptions.clean(line)));
+        lines.forEach(line -> spec.commandLine().getOut().println(MigrationOptions.clean(line)));
         spec.commandLine().getOut().flush();
     }
 }

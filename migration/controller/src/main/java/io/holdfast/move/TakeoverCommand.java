@@ -1,13 +1,15 @@
 package io.holdfast.move;
 
-import io.holdfast.move.settings.Settings;
-import io.holdfast.move.settings.UpstreamSettings;
+import io.holdfast.migration.MigrationException;
+import io.holdfast.migration.MigrationOptions;
+import io.holdfast.migration.settings.Settings;
+import io.holdfast.migration.settings.UpstreamSettings;
+import io.holdfast.migration.topics.Topics;
 import io.holdfast.move.takeover.Takeover;
 import io.holdfast.move.takeover.Takeover.Open;
 import io.holdfast.move.takeover.Takeover.Result;
 import io.holdfast.move.takeover.TakeoverCopies;
 import io.holdfast.move.takeover.TakeoverJournal;
-import io.holdfast.move.topics.Topics;
 import io.holdfast.router.engine.EngineException;
 import io.holdfast.router.internal.dtm.DtmClient;
 import java.time.Duration;
@@ -43,7 +45,7 @@ final class TakeoverCommand implements Callable<Integer> {
     private CommandSpec spec;
 
     @Mixin
-    private final MoveOptions options = new MoveOptions();
+    private final MigrationOptions options = new MigrationOptions();
 
     @Option(names = "--do", description = "Transfers the transactions. If interrupted, run it again to resume.")
     private boolean isDone;
@@ -63,18 +65,18 @@ final class TakeoverCommand implements Callable<Integer> {
     @Override
     public Integer call() throws EngineException, InterruptedException {
         Takeover.Confirmed confirmed = new Takeover.Confirmed(callersMoved, requestTimeout(), Set.copyOf(stopped));
-        try (Context context = options.open()) {
+        try (Context context = options.open(Context::new)) {
             UpstreamSettings source = source(context.settings());
             UpstreamSettings target = context.settings().fresh();
             if (source.isReading()) {
-                throw new MoveException("takeover requires dtm, but the old engine is read-only (old.reading). Let "
+                throw new MigrationException("takeover requires dtm, but the old engine is read-only (old.reading). Let "
                         + source.name() + " finish its own transactions");
             }
             DtmClient dtm = context.transactions(source);
             DtmClient holdfast = context.transactions(target);
             Takeover takeover = new Takeover(dtm, source.flows(), holdfast,
                     new TakeoverJournal(context.evidence(), context.records(), source.name(), target.name()),
-                    new TakeoverCopies(context.database(), context.settings().service()), confirmed);
+                    new TakeoverCopies(context.database()), confirmed);
             boolean isComplete = isDone ? transfer(takeover, Subscriptions.copyFrom(context, source)) : list(takeover);
             return isComplete ? ExitCode.OK : MoveCommand.FOUND;
         }
@@ -95,7 +97,7 @@ final class TakeoverCommand implements Callable<Integer> {
     private UpstreamSettings source(Settings settings) {
         List<UpstreamSettings> sources = settings.all().stream().filter(one -> !one.equals(settings.fresh())).toList();
         return sources.stream().filter(one -> from == null || one.name().equals(from)).findFirst().orElseThrow(
-                () -> new MoveException("--from " + from + " is not a source upstream; allowed: "
+                () -> new MigrationException("--from " + from + " is not a source upstream; allowed: "
                         + sources.stream().map(UpstreamSettings::name).collect(Collectors.joining(", "))));
     }
 

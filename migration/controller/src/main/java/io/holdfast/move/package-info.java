@@ -1,4 +1,4 @@
-/** Moves a platform from another engine to Holdfast while it runs: the commands. */
+/** The operator's tool for a migration: {@code holdfast migrate}. */
 @NullMarked
 package io.holdfast.move;
 

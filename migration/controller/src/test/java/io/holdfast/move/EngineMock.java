@@ -1,7 +1,7 @@
 package io.holdfast.move;
 
 import com.sun.net.httpserver.HttpServer;
-import io.holdfast.move.json.JsonCodec;
+import io.holdfast.migration.json.JsonCodec;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

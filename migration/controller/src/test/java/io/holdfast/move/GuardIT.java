@@ -2,9 +2,9 @@ package io.holdfast.move;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.migration.settings.Step;
+import io.holdfast.migration.web.ListenOptions;
 import io.holdfast.move.TestJournal.Kind;
-import io.holdfast.move.settings.Step;
-import io.holdfast.move.web.ListenOptions;
 import io.holdfast.router.internal.journal.Change;
 import java.net.InetSocketAddress;
 import java.net.Socket;

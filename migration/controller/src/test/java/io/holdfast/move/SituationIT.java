@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
+import io.holdfast.migration.MigrationException;
+import io.holdfast.migration.Tables;
+import io.holdfast.migration.settings.Step;
 import io.holdfast.move.TestJournal.Kind;
 import io.holdfast.move.data.Side;
-import io.holdfast.move.settings.Step;
 import io.holdfast.router.internal.journal.Change;
 import io.holdfast.router.internal.journal.JournalId;
 import java.time.Duration;
@@ -180,7 +182,7 @@ class SituationIT {
             Changes.back(journal.context, "another guard", "it fails");
 
             assertThatThrownBy(() -> Changes.go(journal.context, judged, journal.context.settings(), Step.parse("50%"),
-                    true, "guard", "the gates are good")).isInstanceOf(MoveException.class);
+                    true, "guard", "the gates are good")).isInstanceOf(MigrationException.class);
             assertThat(Situation.of(journal.context).step()).isNull();
         }
     }
@@ -227,7 +229,7 @@ class SituationIT {
         }
         try (TestJournal journal = new TestJournal(Kind.POSTGRESQL, "speed", GATES)) {
             before = read(journal);
-            try (Context guard = new Context(io.holdfast.move.settings.MoveFile.parse("test",
+            try (Context guard = new Context(io.holdfast.migration.settings.MoveFile.parse("test",
                     TestJournal.settings("speed", url, GATES)), name -> null)) {
                 assertThat(Situation.of(guard).step()).hasToString("20%");
                 guard.evidence().problems(50);

@@ -2,13 +2,13 @@ package io.holdfast.move;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.migration.json.JsonCodec;
+import io.holdfast.migration.settings.MoveFile;
+import io.holdfast.migration.settings.Step;
 import io.holdfast.move.data.GuardMark;
 import io.holdfast.move.data.Instance;
 import io.holdfast.move.data.Side;
 import io.holdfast.move.gate.Verdict;
-import io.holdfast.move.json.JsonCodec;
-import io.holdfast.move.settings.MoveFile;
-import io.holdfast.move.settings.Step;
 import io.holdfast.router.internal.journal.RulesRow;
 import io.holdfast.router.rules.Rules;
 import java.util.List;

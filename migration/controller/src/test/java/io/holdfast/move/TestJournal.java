@@ -1,7 +1,7 @@
 package io.holdfast.move;
 
-import io.holdfast.move.settings.MoveFile;
-import io.holdfast.move.settings.Step;
+import io.holdfast.migration.settings.MoveFile;
+import io.holdfast.migration.settings.Step;
 import io.holdfast.router.internal.journal.JournalId;
 import io.holdfast.testkit.component.MariaDbServer;
 import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;

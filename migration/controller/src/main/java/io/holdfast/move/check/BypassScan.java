@@ -1,5 +1,6 @@
 package io.holdfast.move.check;
 
+import io.holdfast.migration.dtm.RecentTransactions;
 import io.holdfast.move.data.Evidence;
 import io.holdfast.move.data.OpenRow;
 import io.holdfast.move.data.Records;

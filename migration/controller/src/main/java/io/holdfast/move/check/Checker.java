@@ -227,7 +227,7 @@ public final class Checker implements AutoCloseable {
             boolean isClear = finding != null && !isOnDtm(row)
                     && finding.status() != Status.ROLLED_BACK
                     && Contradictions.in(row, finding) == null
-                    && Move.of(row.state(), RecordState.of(finding.status())) == Move.TAKE;
+                    && Action.of(row.state(), RecordState.of(finding.status())) == Action.CLOSE;
             if (isClear) {
                 decide(row, finding, false);
             } else if (isDue(row.id())) {
@@ -296,10 +296,10 @@ public final class Checker implements AutoCloseable {
             return;
         }
         Doubt before = doubts.remove(row.id());
-        switch (Move.of(row.state(), RecordState.of(finding == null ? null : finding.status()))) {
-            case TAKE -> take(row, Objects.requireNonNull(finding), maySkipCalls);
+        switch (Action.of(row.state(), RecordState.of(finding == null ? null : finding.status()))) {
+            case CLOSE -> take(row, Objects.requireNonNull(finding), maySkipCalls);
             case VOID -> forbid(row);
-            case PERSON -> {
+            case REVIEW -> {
                 if (before != null) {
                     doubts.put(row.id(), before);
                 }

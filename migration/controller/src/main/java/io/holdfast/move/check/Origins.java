@@ -1,7 +1,7 @@
 package io.holdfast.move.check;
 
+import io.holdfast.migration.settings.Settings;
 import io.holdfast.move.dtm.Flows;
-import io.holdfast.move.settings.Settings;
 import io.holdfast.router.engine.EngineException;
 import io.holdfast.router.internal.dtm.DtmClient;
 import io.holdfast.router.internal.dtm.DtmDetails;
@@ -24,7 +24,7 @@ public final class Origins implements Checker.Missing {
     private static final long SAMPLE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     /** Hears of transactions that came without the library. */
-    public interface Strangers {
+    public interface BypassListener {
         void seen(String flow, long agoMillis);
     }
 
@@ -33,7 +33,7 @@ public final class Origins implements Checker.Missing {
     private final String upstream;
     private final List<String> flows;
     private final long keepMillis;
-    private final Strangers strangers;
+    private final BypassListener bypassing;
     private final Map<String, Long> seenNanos = new HashMap<>();
     private final Set<String> deferred = new HashSet<>();
     private long sampledNanos = System.nanoTime() - SAMPLE_NANOS;
@@ -41,16 +41,16 @@ public final class Origins implements Checker.Missing {
     /**
      * @param upstream  name of the engine in the journal
      * @param flows     paths of the first steps that belong to the service
-     * @param strangers hears of transactions that came without the library
+     * @param bypassing hears of transactions that came without the library
      */
     public Origins(DtmClient engine, Settings settings, String upstream, List<String> flows,
-            Strangers strangers) {
+            BypassListener bypassing) {
         this.engine = engine;
         this.service = settings.service();
         this.upstream = upstream;
         this.flows = List.copyOf(flows);
         this.keepMillis = settings.keep().toMillis();
-        this.strangers = strangers;
+        this.bypassing = bypassing;
     }
 
     @Override
@@ -102,7 +102,7 @@ public final class Origins implements Checker.Missing {
         Long before = seenNanos.get(known);
         if (before == null || now - before > AGAIN_NANOS) {
             seenNanos.put(known, now);
-            strangers.seen(known, agoMillis);
+            bypassing.seen(known, agoMillis);
         }
     }
 

@@ -1,6 +1,6 @@
 package io.holdfast.move.dtm;
 
-import io.holdfast.move.json.JsonCodec;
+import io.holdfast.migration.json.JsonCodec;
 import io.holdfast.router.internal.dtm.DtmDetails;
 import io.holdfast.router.internal.dtm.DtmTransaction;
 import java.io.IOException;

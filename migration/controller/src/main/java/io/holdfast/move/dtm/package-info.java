@@ -1,4 +1,4 @@
-/** A typed client for the part of dtm's HTTP protocol that a migration uses. */
+/** Interprets dtm's transactions. */
 @NullMarked
 package io.holdfast.move.dtm;
 

@@ -1,8 +1,8 @@
 package io.holdfast.move.etcd;
 
 import io.holdfast.config.ConfigException;
+import io.holdfast.migration.settings.Settings;
 import io.holdfast.move.etcd.EtcdStatus.State;
-import io.holdfast.move.settings.Settings;
 import io.holdfast.router.internal.AvailabilityCheck;
 import io.holdfast.router.internal.etcd.EtcdValue;
 import io.holdfast.router.internal.etcd.Reading;

@@ -1,9 +1,9 @@
 package io.holdfast.move.gate;
 
+import io.holdfast.migration.settings.Step;
 import io.holdfast.move.data.Evidence.Copies;
 import io.holdfast.move.data.Instance;
 import io.holdfast.move.data.Side;
-import io.holdfast.move.settings.Step;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

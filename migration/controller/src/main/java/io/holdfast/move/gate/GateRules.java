@@ -1,10 +1,10 @@
 package io.holdfast.move.gate;
 
+import io.holdfast.migration.settings.Settings.Gates;
+import io.holdfast.migration.settings.Step;
 import io.holdfast.move.data.Instance;
 import io.holdfast.move.data.Side;
 import io.holdfast.move.gate.Verdict.Level;
-import io.holdfast.move.settings.Settings.Gates;
-import io.holdfast.move.settings.Step;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

@@ -1,9 +1,8 @@
 package io.holdfast.move.plan;
 
-import io.holdfast.move.dtm.DtmSnapshot;
-import io.holdfast.move.route.StoredKeys;
-import io.holdfast.move.settings.KeySource;
-import io.holdfast.move.settings.Keys;
+import io.holdfast.migration.dtm.DtmSnapshot;
+import io.holdfast.migration.settings.KeySource;
+import io.holdfast.migration.settings.Keys;
 import io.holdfast.router.internal.dtm.DtmDetails;
 import io.holdfast.router.internal.dtm.DtmTransaction;
 import java.util.List;
@@ -23,7 +22,7 @@ public record FlowFindings(List<String> missingKeys, long unfinished, @Nullable 
     public record Unfinished(String gid, String status, long ageMillis) {}
 
     static FlowFindings of(DtmSnapshot snapshot, DtmDetails details, Keys keys) {
-        StoredKeys stored = new StoredKeys(snapshot);
+        StoredKeys stored = StoredKeys.of(snapshot);
         Map<String, List<KeySource>> sources = new TreeMap<>(
                 Map.of("key", keys.key(), "merchant", keys.merchant(), "domain", keys.domain()));
         sources.values().removeIf(key -> key.isEmpty() || stored.maySupply(key));

@@ -1,7 +1,7 @@
 package io.holdfast.move.plan;
 
 import io.holdfast.api.internal.ServiceAddress;
-import io.holdfast.move.dtm.MigrationApi;
+import io.holdfast.migration.dtm.MigrationApi;
 import io.holdfast.router.engine.EngineException;
 import io.holdfast.router.internal.dtm.Http;
 import java.util.List;

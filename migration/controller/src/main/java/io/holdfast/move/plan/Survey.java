@@ -1,11 +1,11 @@
 package io.holdfast.move.plan;
 
 import io.holdfast.api.Ids;
-import io.holdfast.move.check.RecentTransactions;
-import io.holdfast.move.dtm.DtmSnapshot;
+import io.holdfast.migration.dtm.DtmSnapshot;
+import io.holdfast.migration.dtm.MigrationApi;
+import io.holdfast.migration.dtm.RecentTransactions;
+import io.holdfast.migration.settings.Keys;
 import io.holdfast.move.dtm.Flows;
-import io.holdfast.move.dtm.MigrationApi;
-import io.holdfast.move.settings.Keys;
 import io.holdfast.router.engine.EngineException;
 import io.holdfast.router.internal.dtm.DtmClient;
 import io.holdfast.router.internal.dtm.DtmDetails;

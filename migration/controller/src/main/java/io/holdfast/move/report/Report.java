@@ -1,7 +1,7 @@
 package io.holdfast.move.report;
 
+import io.holdfast.migration.json.JsonCodec;
 import io.holdfast.move.data.Evidence;
-import io.holdfast.move.json.JsonCodec;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;

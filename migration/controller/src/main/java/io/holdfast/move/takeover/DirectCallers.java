@@ -1,7 +1,7 @@
 package io.holdfast.move.takeover;
 
-import io.holdfast.move.check.DirectTransactions;
-import io.holdfast.move.check.RecentTransactions;
+import io.holdfast.migration.dtm.RecentTransactions;
+import io.holdfast.migration.journal.DirectTransactions;
 import io.holdfast.move.dtm.Flows;
 import io.holdfast.router.engine.EngineException;
 import io.holdfast.router.internal.dtm.DtmClient;

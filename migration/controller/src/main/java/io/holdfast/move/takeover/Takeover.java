@@ -1,8 +1,8 @@
 package io.holdfast.move.takeover;
 
-import io.holdfast.move.dtm.DtmSnapshot;
+import io.holdfast.migration.dtm.DtmSnapshot;
+import io.holdfast.migration.dtm.MigrationApi;
 import io.holdfast.move.dtm.Flows;
-import io.holdfast.move.dtm.MigrationApi;
 import io.holdfast.router.engine.EngineException;
 import io.holdfast.router.internal.dtm.DtmClient;
 import io.holdfast.router.internal.dtm.HiddenBranches;

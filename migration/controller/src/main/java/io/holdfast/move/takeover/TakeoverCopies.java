@@ -1,11 +1,10 @@
 package io.holdfast.move.takeover;
 
-import io.holdfast.move.data.Evidence;
-import io.holdfast.move.data.Records;
-import io.holdfast.move.dtm.DtmSnapshot;
-import io.holdfast.move.json.JsonCodec;
+import io.holdfast.migration.dtm.DtmSnapshot;
+import io.holdfast.migration.json.JsonCodec;
 import io.holdfast.router.internal.journal.Database;
 import io.holdfast.router.internal.journal.JournalId;
+import io.holdfast.router.internal.journal.Statements;
 import io.holdfast.router.journal.JournalException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -15,14 +14,12 @@ import java.util.Optional;
 public final class TakeoverCopies {
 
     private final Database database;
-    private final Evidence evidence;
-    private final Records records;
+    private final Statements sql;
     private boolean hasTable;
 
-    public TakeoverCopies(Database database, String service) {
+    public TakeoverCopies(Database database) {
         this.database = database;
-        this.evidence = new Evidence(database, service);
-        this.records = new Records(database, service);
+        this.sql = new Statements(database, Statements.BACKGROUND_TIMEOUT);
     }
 
     /** Stores a copy, or replaces the earlier one atomically. */
@@ -30,23 +27,23 @@ public final class TakeoverCopies {
         requireTable();
         String id = JournalId.ofGid(gid);
         String document = JsonCodec.write(snapshot);
-        if (!evidence.sql().rows("select 1 from holdfast_takeovers where id = ?", row -> true, id).isEmpty()) {
-            records.update("update holdfast_takeovers set document = ? where id = ?", document, id);
+        if (sql.exists("select 1 from holdfast_takeovers where id = ?", id)) {
+            sql.update("update holdfast_takeovers set document = ? where id = ?", document, id);
         } else {
-            records.update("insert into holdfast_takeovers (id, gid, document) values (?, ?, ?)", id, gid, document);
+            sql.update("insert into holdfast_takeovers (id, gid, document) values (?, ?, ?)", id, gid, document);
         }
     }
 
     /** Empty if an earlier release began the takeover. */
     Optional<DtmSnapshot> find(String gid) {
         requireTable();
-        return evidence.sql().rows("select document from holdfast_takeovers where id = ?", row -> row.getString(1),
-                JournalId.ofGid(gid)).stream().findFirst().map(TakeoverCopies::parse);
+        return sql.first("select document from holdfast_takeovers where id = ?", row -> row.getString(1),
+                JournalId.ofGid(gid)).map(TakeoverCopies::parse);
     }
 
     void delete(String gid) {
         requireTable();
-        records.update("delete from holdfast_takeovers where id = ?", JournalId.ofGid(gid));
+        sql.update("delete from holdfast_takeovers where id = ?", JournalId.ofGid(gid));
     }
 
     private static DtmSnapshot parse(String document) {
@@ -62,11 +59,11 @@ public final class TakeoverCopies {
             return;
         }
         try {
-            records.update(database.createTakeoversSql());
+            sql.update(database.createTakeoversSql());
         } catch (JournalException notCreated) {
             // The table may exist nevertheless: creation can race, or be reserved for an administrator.
             try {
-                evidence.hasRow("select 1 from holdfast_takeovers where 1 = 0");
+                sql.exists("select 1 from holdfast_takeovers where 1 = 0");
             } catch (JournalException e) {
                 throw new IllegalStateException("the journal needs another table (" + notCreated.getMessage()
                         + "). Create it: " + database.createTakeoversSql(), e);

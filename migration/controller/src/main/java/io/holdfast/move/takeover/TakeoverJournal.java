@@ -1,6 +1,6 @@
 package io.holdfast.move.takeover;
 
-import io.holdfast.move.check.DirectTransactions;
+import io.holdfast.migration.journal.DirectTransactions;
 import io.holdfast.move.data.Evidence;
 import io.holdfast.move.data.OpenRow;
 import io.holdfast.move.data.Records;

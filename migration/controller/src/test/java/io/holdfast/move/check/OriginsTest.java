@@ -3,10 +3,10 @@ package io.holdfast.move.check;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.holdfast.migration.settings.MoveFile;
+import io.holdfast.migration.settings.Settings;
 import io.holdfast.move.EngineMock;
 import io.holdfast.move.dtm.Flows;
-import io.holdfast.move.settings.MoveFile;
-import io.holdfast.move.settings.Settings;
 import io.holdfast.router.engine.EngineException;
 import io.holdfast.router.internal.dtm.DtmClient;
 import io.holdfast.router.internal.dtm.DtmDetails;
@@ -29,7 +29,7 @@ class OriginsTest {
             {service: order-service, journal: "jdbc:x", old: {engine: "http://a"}, new: {engine: "http://b"}}""");
 
     private EngineMock engine;
-    private final List<String> strangers = new ArrayList<>();
+    private final List<String> bypassing = new ArrayList<>();
     private Origins origins;
 
     @BeforeEach
@@ -37,7 +37,7 @@ class OriginsTest {
         engine = new EngineMock();
         DtmClient transactions = new DtmClient(new Http(engine.url(), ""));
         origins = new Origins(transactions, SETTINGS, "dtm", List.of("/sell"),
-                (flow, agoMillis) -> strangers.add(flow));
+                (flow, agoMillis) -> bypassing.add(flow));
     }
 
     @AfterEach
@@ -63,7 +63,7 @@ class OriginsTest {
         assertThat(origins.ageMillis(gid("order-service"))).isPresent();
         assertThat(origins.ageMillis(gid("pay-service"))).isEmpty();
         assertThat(origins.ageMillis("bypasses")).isPresent();
-        assertThat(strangers).as("flows that came without the library").containsExactly("/other", "/sell");
+        assertThat(bypassing).as("flows that came without the library").containsExactly("/other", "/sell");
     }
 
     /** Engines list what ended long ago, when few requests come. */

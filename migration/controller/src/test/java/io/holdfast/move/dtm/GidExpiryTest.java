@@ -2,6 +2,7 @@ package io.holdfast.move.dtm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.migration.dtm.GidExpiry;
 import io.holdfast.move.EngineMock;
 import io.holdfast.router.internal.dtm.DtmClient;
 import io.holdfast.router.internal.dtm.Http;

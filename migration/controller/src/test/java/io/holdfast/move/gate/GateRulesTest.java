@@ -2,13 +2,13 @@ package io.holdfast.move.gate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.migration.settings.MoveFile;
+import io.holdfast.migration.settings.Settings.Gates;
+import io.holdfast.migration.settings.Step;
 import io.holdfast.move.data.Evidence.Copies;
 import io.holdfast.move.data.Instance;
 import io.holdfast.move.data.Side;
 import io.holdfast.move.gate.Verdict.Level;
-import io.holdfast.move.settings.MoveFile;
-import io.holdfast.move.settings.Settings.Gates;
-import io.holdfast.move.settings.Step;
 import java.util.List;
 import java.util.Random;
 import java.util.TreeMap;

@@ -2,8 +2,8 @@ package io.holdfast.move.plan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.migration.settings.Keys;
 import io.holdfast.move.EngineMock;
-import io.holdfast.move.settings.Keys;
 import io.holdfast.router.internal.dtm.DtmClient;
 import io.holdfast.router.internal.dtm.Http;
 import java.util.List;

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.zaxxer.hikari.HikariDataSource;
+import io.holdfast.migration.dtm.DtmSnapshot;
 import io.holdfast.move.EngineMock;
 import io.holdfast.move.TestJournal;
 import io.holdfast.move.data.Evidence;
 import io.holdfast.move.data.OpenRow;
 import io.holdfast.move.data.Records;
-import io.holdfast.move.dtm.DtmSnapshot;
 import io.holdfast.move.takeover.Takeover.Result;
 import io.holdfast.router.internal.dtm.DtmClient;
 import io.holdfast.router.internal.dtm.Http;
@@ -54,7 +54,7 @@ class TakeoverStepsIT {
 
     private Takeover takeover(Takeover.Confirmed confirmed) {
         return new Takeover(new DtmClient(new Http(dtm.url(), "")), List.of(),
-                new DtmClient(new Http(holdfast.url(), "")), journal, new TakeoverCopies(database, gid),
+                new DtmClient(new Http(holdfast.url(), "")), journal, new TakeoverCopies(database),
                 confirmed,
                 new Takeover.Waits(Duration.ZERO, Duration.ZERO));
     }
@@ -137,7 +137,7 @@ class TakeoverStepsIT {
         assertThat(take()).isEqualTo(Result.MOVED);
         assertThat(imports).singleElement().asString().contains(gid, "submitted", "NDI=");
         assertThat(journal.incomplete()).isEmpty();
-        assertThat(new TakeoverCopies(database, gid).find(gid)).isEmpty();
+        assertThat(new TakeoverCopies(database).find(gid)).isEmpty();
     }
 
     @Test

@@ -2,8 +2,8 @@ package io.holdfast.move.takeover;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.holdfast.move.dtm.DtmSnapshot;
-import io.holdfast.move.json.JsonCodec;
+import io.holdfast.migration.dtm.DtmSnapshot;
+import io.holdfast.migration.json.JsonCodec;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;

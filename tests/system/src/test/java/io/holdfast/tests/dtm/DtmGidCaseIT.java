@@ -3,8 +3,8 @@ package io.holdfast.tests.dtm;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.components.FreePort;
-import io.holdfast.move.dtm.DtmOutcome;
-import io.holdfast.move.dtm.MigrationApi;
+import io.holdfast.migration.dtm.DtmOutcome;
+import io.holdfast.migration.dtm.MigrationApi;
 import io.holdfast.router.internal.dtm.DtmClient;
 import io.holdfast.router.internal.dtm.DtmSubscriber;
 import io.holdfast.router.internal.dtm.Http;

@@ -3,9 +3,9 @@ package io.holdfast.tests.dtm;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.components.FreePort;
-import io.holdfast.move.dtm.DtmOutcome;
-import io.holdfast.move.dtm.GidExpiry;
-import io.holdfast.move.dtm.MigrationApi;
+import io.holdfast.migration.dtm.DtmOutcome;
+import io.holdfast.migration.dtm.GidExpiry;
+import io.holdfast.migration.dtm.MigrationApi;
 import io.holdfast.router.internal.dtm.DtmClient;
 import io.holdfast.router.internal.dtm.Http;
 import io.holdfast.tests.process.Eventually;

@@ -3,8 +3,8 @@ package io.holdfast.cli.doctor;
 import io.holdfast.admin.health.CheckResult;
 import io.holdfast.admin.health.Risk;
 import io.holdfast.admin.health.ShellCommand;
+import io.holdfast.migration.MigrationException;
 import io.holdfast.move.MigrationReview;
-import io.holdfast.move.MoveException;
 import io.holdfast.runtime.process.ShellText;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -21,7 +21,7 @@ final class MigrationCheck {
         MigrationReview review;
         try {
             review = MigrationReview.read(file);
-        } catch (MoveException e) {
+        } catch (MigrationException e) {
             err.println("--move: " + ShellText.oneLine(String.valueOf(e.getMessage())));
             return result.incomplete("The migration's settings or journal could not be read.").build();
         }

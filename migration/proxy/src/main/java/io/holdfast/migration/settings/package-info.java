@@ -1,0 +1,5 @@
+/** Reads {@code move.yaml}. */
+@NullMarked
+package io.holdfast.migration.settings;
+
+import org.jspecify.annotations.NullMarked;
