@@ -2,6 +2,8 @@ package io.holdfast.move;
 
 import io.holdfast.config.ConfigException;
 import io.holdfast.migration.Migration;
+import io.holdfast.migration.settings.MoveFile;
+import io.holdfast.migration.settings.Settings;
 import io.holdfast.move.data.Evidence;
 import io.holdfast.move.data.Records;
 import io.holdfast.move.etcd.EtcdRules;

@@ -8,6 +8,7 @@ import io.holdfast.router.rules.Share;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
@@ -69,7 +70,7 @@ final class History {
         known.keySet().retainAll(new HashSet<>(lines));
         Known followed = latest.problem().isEmpty() ? latest : followed(lines);
         return new Present(newest, rules(followed), latest.problem(), followed.step(), followed.sendsToNew(),
-                since(lines, one -> java.util.Objects.equals(one.step(), followed.step())),
+                since(lines, one -> Objects.equals(one.step(), followed.step())),
                 since(lines, one -> one.step() != null && one.step().weight() == Share.ALL));
     }
 
@@ -86,7 +87,7 @@ final class History {
 
     private Known followed(List<Line> lines) {
         return lines.stream().filter(line -> known(line).problem().isEmpty()).findFirst()
-                .map(line -> parse(document(line.revision()))).orElse(EMPTY);
+                .map(line -> parse(context.rules().document(line.revision()))).orElse(EMPTY);
     }
 
     /** The time of the first of the latest documents that are such; 0 if the newest is not, or has no time. */
@@ -107,13 +108,13 @@ final class History {
     /** The last rules that were not empty: those for merchants and domains outlast a way back. */
     Rules beforeTheWayBack() {
         return lines().stream().filter(line -> known(line).hasRules()).findFirst()
-                .map(line -> rules(parse(document(line.revision())))).orElse(Rules.NONE);
+                .map(line -> rules(parse(context.rules().document(line.revision())))).orElse(Rules.NONE);
     }
 
     /** Returns the step that a revision stands for; null if it sends everything to the old side, or is invalid. */
     @Nullable
     Step stepAt(long revision) {
-        return parse(context.rules().before(revision + 1).document()).step();
+        return parse(context.rules().document(revision)).step();
     }
 
     /** Returns whether any recent revision was the drain step. */
@@ -123,12 +124,7 @@ final class History {
     }
 
     private Known known(Line line) {
-        return known.computeIfAbsent(line, one -> parse(document(one.revision())).small());
-    }
-
-    private String document(long revision) {
-        return String.join("", context.evidence().sql().rows("select document from holdfast_rules where service = ?"
-                + " and revision = ?", row -> row.getString(1), context.settings().service(), revision));
+        return known.computeIfAbsent(line, one -> parse(context.rules().document(one.revision())).small());
     }
 
     private Known parse(String document) {

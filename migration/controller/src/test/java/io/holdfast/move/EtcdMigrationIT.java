@@ -146,7 +146,7 @@ class EtcdMigrationIT {
         if (!isTyped) {
             context.records().update(UNTYPED_TABLE);
         }
-        new Tables(context).missing().forEach(sql -> context.records().update(sql.replace(";", "")));
+        new Tables(context.database()).missing().forEach(sql -> context.records().update(sql.replace(";", "")));
         return context;
     }
 

@@ -159,7 +159,7 @@ class SituationIT {
     @Tag("extended")
     void rowsAreDeletedAndWhatIsMissingIsNamed(Kind kind) {
         try (TestJournal journal = new TestJournal(kind, "delete", GATES)) {
-            assertThat(new Tables(journal.context).missing()).isEmpty();
+            assertThat(new Tables(journal.context.database()).missing()).isEmpty();
 
             journal.requests("dtm", 3, "yes", 10, HOUR);
             assertThat(journal.context.records().forget(java.time.Duration.ofMinutes(1))).isEqualTo(3);

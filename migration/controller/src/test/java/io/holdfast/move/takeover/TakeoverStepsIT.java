@@ -161,8 +161,8 @@ class TakeoverStepsIT {
             source.setJdbcUrl(kind.url());
             source.setTransactionIsolation("TRANSACTION_READ_COMMITTED");
             try (Database tables = new Database(source)) {
-                new TakeoverCopies(tables, gid).save(gid, snapshot);
-                assertThat(new TakeoverCopies(tables, gid).find(gid)).contains(snapshot);
+                new TakeoverCopies(tables).save(gid, snapshot);
+                assertThat(new TakeoverCopies(tables).find(gid)).contains(snapshot);
             }
         }
     }

@@ -1,5 +1,6 @@
 package io.holdfast.migration.settings;
 
+import io.holdfast.config.Unit;
 import java.time.Duration;
 
 /** Reads the durations in {@code move.yaml} and in the options of the migration commands. */

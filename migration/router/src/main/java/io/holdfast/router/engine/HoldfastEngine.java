@@ -3,7 +3,6 @@ package io.holdfast.router.engine;
 import io.holdfast.api.Mode;
 import io.holdfast.router.internal.dtm.Http;
 import io.holdfast.router.internal.json.Json;
-import java.util.List;
 import java.util.Map;
 
 /** A Holdfast, over its own interface. */
@@ -62,23 +61,7 @@ final class HoldfastEngine implements Engine {
 
     @Override
     public boolean forbid(String gid, Mode mode) throws EngineException {
-        int status = http.post(TRANSACTIONS + "/~/block?gid=" + Http.encoded(gid), Map.of()).status();
-        return switch (status) {
-            case 201 -> true;
-            case 200, 409 -> false;
-            default -> beginAndCancel(gid);
-        };
-    }
-
-    /** For servers without the block operation, and for clusters that are being upgraded. Flow rules may refuse the begin. */
-    private boolean beginAndCancel(String gid) throws EngineException {
-        Http.Answer begun = http.post(TRANSACTIONS, Map.of("gid", gid, "deadlineMillis", 1_000, "branches", List.of()));
-        if (begun.status() != 201) {
-            return false;
-        }
-        // A late attempt may have decided it between the two requests.
-        return http.post(TRANSACTIONS + "/~/decision?gid=" + Http.encoded(gid),
-                Map.of("decision", "cancel", "reason", "nobody began it in time")).isSuccess();
+        return http.post(TRANSACTIONS + "/~/block?gid=" + Http.encoded(gid), Map.of()).status() == 201;
     }
 
     @Override

@@ -86,21 +86,10 @@ class EngineTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"201,429,true", "200,201,false", "409,201,false", "404,201,true", "501,201,true", "404,429,false"})
-    void gidIsBlockedWithABeginOnlyOnEarlierServers(int block, int begin, boolean isBlocked) throws EngineException {
+    @CsvSource({"201,true", "200,false", "409,false", "404,false"})
+    void gidIsBlockedOnlyIfTheServerCreatedTheRecord(int block, boolean isBlocked) throws EngineException {
         answer("/api/v1/transactions/~/block", block, "{}");
-        answer("/api/v1/transactions", begin, "{}");
-        answer("/api/v1/transactions/~/decision", 200, "{}");
         assertThat(Engine.holdfast(url).forbid("g1", Mode.TCC)).isEqualTo(isBlocked);
-    }
-
-    /** A late attempt has confirmed it between the two requests. */
-    @Test
-    void aGidThatWasConfirmedMeanwhileIsNotForbidden() throws EngineException {
-        answer("/api/v1/transactions/~/block", 404, "{}");
-        answer("/api/v1/transactions", 201, "{}");
-        answer("/api/v1/transactions/~/decision", 409, "{\"code\": \"decision_conflict\"}");
-        assertThat(Engine.holdfast(url).forbid("g1", Mode.TCC)).isFalse();
     }
 
     @Test

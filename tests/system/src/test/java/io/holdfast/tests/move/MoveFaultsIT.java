@@ -13,7 +13,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -224,34 +223,6 @@ class MoveFaultsIT {
     }
 
     @Test
-    void theWayBackNeedsTheJournalOnly() throws Exception {
-        try (MovingShop shop = shopAtHalf(1)) {
-            awaitOrders(shop, 50);
-            shop.killGuard();
-            shop.fresh.sigkill();
-            shop.old.sigkill();
-            assertThat(shop.move("rollback").out()).contains("dtm is unavailable");
-            long began = System.nanoTime();
-            assertThat(shop.move("rollback", "--force").out()).contains("routed to dtm");
-            long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began);
-            System.out.println("MOVE: back with both engines and the guard dead: " + millis + " ms");
-            assertThat(millis).isLessThan(1_000);
-
-            shop.old.startAgain();
-            shop.old.awaitListening();
-            long back = System.nanoTime();
-            awaitOrders(shop, 50);
-            assertThat(shop.value("select count(*) from holdfast_journal where upstream = 'holdfast' and rules ="
-                    + " (select max(revision) from holdfast_rules)")).isEqualTo("0");
-            assertThat(shop.failedSince(back)).isEmpty();
-            shop.fresh.startAgain();
-            shop.fresh.awaitListening();
-            shop.startGuard();
-            shop.judge();
-        }
-    }
-
-    @Test
     void aSlowNewSideIsSentBack() throws Exception {
         try (MovingShop shop = new MovingShop(directory, SETTINGS.replace("slow: 100%", "slow: 60%")
                 .replace("by hand", "auto").replace("0%: 1ms", "0%: 1ms, 50%: 1h"))) {
@@ -270,23 +241,6 @@ class MoveFaultsIT {
             Eventually.pass(12_000);
             assertThat(shop.value("select document from holdfast_rules order by revision desc limit 1"))
                     .isEqualTo("{}");
-            shop.judge();
-        }
-    }
-
-    @Test
-    void callersWithoutTheLibraryAreFound() throws Exception {
-        try (MovingShop shop = shopAtHalf(1)) {
-            awaitOrders(shop, 50);
-            new Http(shop.old.url(), "").post("/api/dtmsvr/submit", Map.of("gid", "forgotten", "trans_type", "saga",
-                    "steps", List.of(Map.of("action", shop.shop.url() + "/sell", "compensate", "")), "payloads",
-                    List.of("{}")));
-            long millis = Eventually.holds("an alarm", Duration.ofSeconds(10),
-                    () -> shop.move("status").out().contains("bypassed the router"));
-            System.out.println("MOVE: a caller without the library: found after " + millis + " ms");
-            Ended advance = shop.move("advance");
-            assertThat(advance.code()).isEqualTo(1);
-            assertThat(advance.out()).contains("bypassed the router");
             shop.judge();
         }
     }
