@@ -51,13 +51,13 @@ class MoveCommandsIT {
     }
 
     @ParameterizedTest
-    @CsvSource(delimiter = '|', value = {"advance 7x | 2 | a percentage such as 5%", "back -5% | 2 | Unknown option",
+    @CsvSource(delimiter = '|', value = {"advance 7x | 2 | a percentage such as 5%", "rollback -5% | 2 | Unknown option",
             "status --merchant m | 2 | require --key",
             "finish --key k --quiet soon | 2 | --quiet: \"soon\" is not a duration",
             "finish --key k | 1 | the key k cannot be read: no such file",
             "rules nothing.json | 1 | nothing.json cannot be read: no such file",
             "'settle g --reason ' | 2 | --reason is empty", "'advance --reason ' | 2 | --reason is empty",
-            "back 20% | 1 | cannot roll back to 20%: all traffic is on the old engine",
+            "rollback 20% | 1 | cannot roll back to 20%: all traffic is on the old engine",
             "settle g --reason r | 1 | the journal has no request g",
             "takeover --request-timeout 30 | 2 | --request-timeout",
             "guard --port 99999 | 1 | port 99999 cannot be used"})

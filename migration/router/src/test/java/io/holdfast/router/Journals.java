@@ -7,7 +7,6 @@ import io.holdfast.router.internal.journal.Statements;
 import io.holdfast.testkit.component.MariaDbServer;
 import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
 import java.lang.reflect.Proxy;
-import java.net.URL;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;

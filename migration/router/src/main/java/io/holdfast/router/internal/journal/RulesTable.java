@@ -7,7 +7,7 @@ import java.sql.ResultSetMetaData;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
-import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -110,9 +110,10 @@ public final class RulesTable {
         String reason = isTyped
                 ? change.reason()
                 : new MarkedReason(change.reason(), change.etcdFingerprint()).stored();
-        List<@Nullable Object> values = new ArrayList<>(Arrays.asList(service, after + 1, change.document(),
+        List<@Nullable Object> values = new ArrayList<>();
+        Collections.<@Nullable Object>addAll(values, service, after + 1, change.document(),
                 change.settings(), change.etcd(), Statements.truncated(change.by(), MAX_BY),
-                Statements.truncated(reason, MAX_REASON)));
+                Statements.truncated(reason, MAX_REASON));
         if (isTyped) {
             values.addAll(List.of(change.origin().stored(), change.etcdFingerprint(), change.idleSinceMillis()));
         }
