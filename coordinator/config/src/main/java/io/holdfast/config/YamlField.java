@@ -134,6 +134,11 @@ public final class YamlField {
         return isBlock ? text.stripTrailing() : text;
     }
 
+    /** Like {@link #text}, but accepts any character. For text in another language, such as an SQL query. */
+    public String freeText() {
+        return !isEmpty() && node instanceof ScalarNode scalar ? scalar.getValue().strip() : text();
+    }
+
     /** Reads a name, which other YAML tools must not mistake for a number or a boolean. */
     public String name(Predicate<String> isValid, String allowed) {
         if (!isValid.test(text())) {

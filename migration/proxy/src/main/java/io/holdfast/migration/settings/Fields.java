@@ -1,5 +1,6 @@
 package io.holdfast.migration.settings;
 
+import io.holdfast.config.Unit;
 import io.holdfast.config.YamlField;
 import java.util.List;
 import java.util.Locale;
@@ -19,7 +20,7 @@ final class Fields {
     }
 
     static List<String> texts(YamlField list) {
-        return list.list().stream().map(YamlField::text).toList();
+        return list.list().stream().map(YamlField::freeText).toList();
     }
 
     /** Reads a list whose items may also be separated by commas or spaces. */
@@ -49,7 +50,19 @@ final class Fields {
     }
 
     static int count(YamlField map, String key, int otherwise) {
-        return map.nonEmpty(key).map(field -> field.integer(0, Integer.MAX_VALUE)).orElse(otherwise);
+        return map.nonEmpty(key).map(Fields::count).orElse(otherwise);
+    }
+
+    private static int count(YamlField field) {
+        try {
+            int count = Math.toIntExact(Unit.COUNT.read(field.text()));
+            if (count >= 0) {
+                return count;
+            }
+        } catch (NumberFormatException | ArithmeticException e) {
+            // Reported below.
+        }
+        throw field.invalid("a non-negative integer");
     }
 
     static <E extends Enum<E>> E choice(YamlField map, String key, List<E> choices, E otherwise) {

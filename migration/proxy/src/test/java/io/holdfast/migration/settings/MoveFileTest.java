@@ -99,7 +99,7 @@ class MoveFileTest {
             "keys: {key: {header: A, query: b}} | one source per entry", "upstreams: [{name: dtm}] | distinct names",
             "upstreams: [{name: x, engine: 'http://u:p@a'}] | contains credentials",
             "upstreams: [{name: x, engine: 'http://a', grpc: a}] | HOST:PORT",
-            "gates: {least: -1} | gates.least: \"-1\" is not allowed; allowed: a number from 0"})
+            "gates: {least: -1} | a non-negative integer"})
     void aMistakeIsNamed(String line, String message) {
         assertThatThrownBy(() -> MoveFile.parse("move.yaml", LEAST + line)).isInstanceOf(ConfigException.class)
                 .hasMessageContaining(message);
@@ -110,6 +110,14 @@ class MoveFileTest {
         assertThatThrownBy(
                 () -> MoveFile.parse("move.yaml", LEAST.replaceFirst("jdbc:\\S+", "jdbc:mariadb://u:S3CRET@db/x")))
                 .hasMessageContaining("HOLDFAST_JOURNAL_PASSWORD").hasMessageNotContaining("S3CRET");
+    }
+
+    @Test
+    void aQueryMayContainAnyCharacter() {
+        String query = "select 1 from orders where name = 'a\u3000b'";
+        Settings settings = MoveFile.parse("move.yaml", LEAST + "gates: {sql: [\"" + query + "\"]}");
+
+        assertThat(MoveFile.parse("stored", settings.toJson()).gates().sql()).containsExactly(query);
     }
 
     @Test
