@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
 # Runs the benchmarks and replaces the results table in docs/internals/performance.md. Also writes target/bench.json.
 #
-#   scripts/bench-record.sh [OPTION]...     options of "holdfast bench", for example --seconds 30 or --only calls
+#   scripts/bench-record.sh [OPTION]...     options of "holdfast bench", for example --seconds 30 or --only commands
 #
-# Takes 45 minutes and needs an idle machine. As root it also measures with a cold page cache. BENCH_DIR selects the disk (default: target).
+# Takes about 40 minutes and needs an idle machine. As root it also measures with a cold page cache. BENCH_DIR selects the disk (default: target).
 # Exit codes: 0 success, 1 failure, 2 invalid usage, 3 missing prerequisite.
 set -eu
 

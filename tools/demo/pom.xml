@@ -8,7 +8,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>holdfast-examples</artifactId>
-  <description>The demo: a mall of services, load, judge</description>
+  <description>The demo: a shop with fault injection, its load generator and its verifier</description>
   <dependencies>
     <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-fence</artifactId></dependency>
     <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-router</artifactId></dependency>

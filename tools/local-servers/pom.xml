@@ -8,5 +8,5 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>holdfast-components</artifactId>
-  <description>Programs of others as processes of our own: databases and Python</description>
+  <description>Child processes for the demo, the benchmarks and tests: databases, Python, Java programs and Holdfast servers</description>
 </project>

@@ -279,7 +279,6 @@ def main():
     parser.add_argument("--faults", choices=("on", "off"), default="off", help="the faults of the demo")
     parser.add_argument("--seed", type=int, default=0, help="of the faults")
     parser.add_argument("--planned-orders", type=int, default=1, help="how many orders the run will place")
-    parser.add_argument("--plant", help="a mistake of another service; nothing is done about it here")
     options = parser.parse_args()
     signal.signal(signal.SIGTERM, lambda *_: os._exit(0))
     if options.parent is not None:

@@ -5,6 +5,6 @@
   <!-- Several Armeria servers in one virtual machine share a meter registry, and it complains. -->
   <logger name="io.micrometer" level="ERROR"/>
   <!-- Its test has orders fail on purpose. -->
-  <logger name="io.holdfast.examples.gateway.OrderDesk" level="OFF"/>
+  <logger name="io.holdfast.examples.gateway.OrderIntake" level="OFF"/>
   <root level="WARN"><appender-ref ref="stdout"/></root>
 </configuration>

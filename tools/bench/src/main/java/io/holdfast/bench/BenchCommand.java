@@ -5,10 +5,10 @@ import io.holdfast.bench.measure.EarlierRatios;
 import io.holdfast.bench.measure.Machine;
 import io.holdfast.bench.measure.ResultTable;
 import io.holdfast.bench.process.Progress;
-import io.holdfast.bench.process.ServerJvm;
-import io.holdfast.bench.process.Workplace;
 import io.holdfast.bench.soak.SoakCommand;
+import io.holdfast.components.HoldfastServer;
 import io.holdfast.components.MissingProgramException;
+import io.holdfast.components.WorkDirectory;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.InetSocketAddress;
@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -28,40 +29,39 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** {@code holdfast bench}: measures this machine, and compares each figure with a floor from the same run. */
+/** {@code holdfast bench}: measures this machine, and compares each figure with a baseline from the same run. */
 @Command(name = "bench", description = "Runs benchmarks and compares each result with a baseline measured in the same run.", mixinStandardHelpOptions = true, sortOptions = false, subcommands = SoakCommand.class)
 public final class BenchCommand implements Callable<Integer> {
 
-    private static final List<Benchmark> USUAL = List.of(new OrdersBench(), new OrderVariantsBench(),
-            new CommandsBench(), new GroupBench(),
-            new SagaBench(), new SlowParticipantBench(10), new DtmSagaBench(DtmSagaBench.CALLERS),
-            new TccBench(), new PlatformBench(), new TenantsBench(), new ConsoleBench(), new CallsBench(),
-            new RandomIdsBench(), new RestartBench(RestartBench.TURNS, true), new HeapBench(), new TimerBench(),
-            new ClusterBench(ClusterBench.CALLERS), new OverloadBench(OverloadBench.SLOTS));
+    private static final List<Map.Entry<String, Benchmark>> ALL = List.of(Map.entry("orders", new OrdersBench()),
+            Map.entry("orders-variants", new OrderVariantsBench()), Map.entry("commands", new CommandsBench()),
+            Map.entry("group", new GroupBench()), Map.entry("saga", new SagaBench(SagaBench.CALLERS)),
+            Map.entry("dtm-saga", new DtmSagaBench(DtmSagaBench.CALLERS)), Map.entry("tcc", new TccBench(TccBench.CALLERS)),
+            Map.entry("platform", new PlatformBench()), Map.entry("tenants", new TenantsBench()),
+            Map.entry("console", new ConsoleBench()), Map.entry("restart", new RestartBench(RestartBench.ROUNDS, true)),
+            Map.entry("heap", new HeapBench()), Map.entry("cluster", new ClusterBench(ClusterBench.CALLERS)),
+            Map.entry("overload", new OverloadBench(OverloadBench.SLOTS)));
 
     private static final int HTTP_PORT = 80;
 
     private final String serverMain;
 
-    @Option(names = "--only", split = ",", paramLabel = "NAME", description = "Runs only these benchmarks: orders, orders-variants, commands, group, saga, slow-participant, dtm-saga, tcc, platform, tenants, console, calls, random-ids, restart, heap, timer, cluster, overload.")
+    @Option(names = "--only", split = ",", paramLabel = "NAME", description = "Runs only these benchmarks: orders, orders-variants, commands, group, saga, dtm-saga, tcc, platform, tenants, console, restart, heap, cluster, overload.")
     private List<String> only = List.of();
 
     @Option(names = "--seconds", defaultValue = "15", paramLabel = "N", description = "Measurement time in seconds for each side of a throughput benchmark, baseline and Holdfast; the order benchmarks use two thirds of it per row"
             + " (default: ${DEFAULT-VALUE}).")
     private int seconds;
 
-    @Option(names = "--transactions", defaultValue = "1000000", paramLabel = "N", description = "Number of open transactions in the restart, heap and timer benchmarks, and up to 10,000 in the console benchmark (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--transactions", defaultValue = "1000000", paramLabel = "N", description = "Number of open transactions in the restart and heap benchmarks, and of archived ones in the console benchmark (default: ${DEFAULT-VALUE}).")
     private int transactions;
-
-    @Option(names = "--archived", defaultValue = "1000000", paramLabel = "N", description = "Number of archived transactions in the random-ids and console benchmarks (default: ${DEFAULT-VALUE}).")
-    private int archived;
 
     @Option(names = "--peer", paramLabel = "URL", description = "Additional server to measure in the saga benchmark, for example http://127.0.0.1:36789. It must"
             + " implement dtm's HTTP API and be able to call participants on this machine.")
     private @Nullable URI peer;
 
-    @Option(names = "--compare", paramLabel = "FILE", description = "Fails if a ratio is more than 20 percent worse than in this file, which contains a table"
-            + " written by --markdown.")
+    @Option(names = "--compare", paramLabel = "FILE", description = "Fails if a ratio is more than 20 percent worse than in this file, which --markdown wrote on"
+            + " the same machine. Compares only ratios that are medians of several rounds.")
     private @Nullable Path earlier;
 
     @Option(names = "--dir", defaultValue = ".", paramLabel = "DIR", description = "Directory on the disk to measure (default: the working directory).")
@@ -78,7 +78,7 @@ public final class BenchCommand implements Callable<Integer> {
 
     /** Measures the server that is on the class path. */
     public BenchCommand() {
-        this(ServerJvm.PACKAGED_MAIN);
+        this(HoldfastServer.MAIN_CLASS);
     }
 
     /** @param serverMain the class that supports {@code server --data DIR --port P --config FILE} */
@@ -90,7 +90,6 @@ public final class BenchCommand implements Callable<Integer> {
     public Integer call() throws Exception {
         requireRange("--seconds", seconds, 3, 3_600);
         requireRange("--transactions", transactions, 1_000, 10_000_000);
-        requireRange("--archived", archived, 1_000, 1_000_000_000);
         if (!Files.isDirectory(directory) || !Files.isWritable(directory)) {
             throw wrong("--dir=" + directory + ", allowed: an existing, writable directory");
         }
@@ -98,21 +97,20 @@ public final class BenchCommand implements Callable<Integer> {
         requireFile("--markdown", markdown);
         InetSocketAddress beside = beside();
         EarlierRatios ratios = earlier == null ? null : earlierRatios(earlier);
-        List<Benchmark> chosen = chosen();
+        List<Map.Entry<String, Benchmark>> chosen = chosen();
         PrintWriter out = commandLine().getOut();
         List<BenchResult> results = new ArrayList<>();
-        try (Workplace workplace = Workplace.create(directory)) {
-            describe(workplace, out);
-            for (Benchmark benchmark : chosen) {
-                try {
-                    results.addAll(benchmark.run(new Run(workplace, serverMain, seconds, transactions, archived,
-                            beside, progress(benchmark.name(), out))));
-                } catch (MissingProgramException e) {
-                    if (!only.isEmpty()) {
-                        throw e;
-                    }
-                    progress(benchmark.name(), out).say("skipped, because " + e.getMessage());
+        describe(Machine.of(directory), out);
+        for (Map.Entry<String, Benchmark> benchmark : chosen) {
+            Progress progress = progress(benchmark.getKey(), out);
+            try (WorkDirectory files = WorkDirectory.create(directory)) {
+                results.addAll(
+                        benchmark.getValue().run(new Run(files, serverMain, seconds, transactions, beside, progress)));
+            } catch (MissingProgramException e) {
+                if (!only.isEmpty()) {
+                    throw e;
                 }
+                progress.say("skipped, because " + e.getMessage());
             }
         }
         ResultTable.print(results, out);
@@ -150,8 +148,7 @@ public final class BenchCommand implements Callable<Integer> {
         return new InetSocketAddress(peer.getHost(), peer.getPort() < 0 ? HTTP_PORT : peer.getPort());
     }
 
-    private static void describe(Workplace workplace, PrintWriter out) throws Exception {
-        Machine machine = Machine.of(workplace.path());
+    private static void describe(Machine machine, PrintWriter out) {
         out.printf(Locale.ROOT,
                 "disk: %s, %s%nmachine: %d processors, %,d MiB, load %.2f; java %s, heap of each JVM at most"
                         + " %,d MiB%n",
@@ -172,14 +169,14 @@ public final class BenchCommand implements Callable<Integer> {
         };
     }
 
-    private List<Benchmark> chosen() {
+    private List<Map.Entry<String, Benchmark>> chosen() {
+        List<String> names = ALL.stream().map(Map.Entry::getKey).toList();
         for (String name : only) {
-            if (USUAL.stream().noneMatch(benchmark -> benchmark.name().equals(name))) {
-                throw wrong("--only=" + name + ", allowed: "
-                        + String.join(", ", USUAL.stream().map(Benchmark::name).toList()));
+            if (!names.contains(name)) {
+                throw wrong("--only=" + name + ", allowed: " + String.join(", ", names));
             }
         }
-        return USUAL.stream().filter(benchmark -> only.isEmpty() || only.contains(benchmark.name())).toList();
+        return ALL.stream().filter(benchmark -> only.isEmpty() || only.contains(benchmark.getKey())).toList();
     }
 
     private void requireRange(String option, int value, int least, int most) {

@@ -3,13 +3,8 @@ package io.holdfast.bench;
 import io.holdfast.bench.measure.BenchResult;
 import java.util.List;
 
-/** One benchmark with its floor. */
+/** A workload with its baseline. */
 interface Benchmark {
-
-    String name();
-
-    /** One line for the help text. */
-    String description();
 
     List<BenchResult> run(Run run) throws Exception;
 }

@@ -1,5 +1,6 @@
 package io.holdfast.bench;
 
+import io.holdfast.bench.child.IdleBranches;
 import io.holdfast.bench.measure.Callers;
 import io.holdfast.bench.measure.CpuTime;
 import io.holdfast.client.Holdfast;
@@ -16,9 +17,9 @@ final class ClientTraining {
     static void main(String[] arguments) throws Exception {
         Map<String, String> settings = Map.of("holdfast.server", arguments[0], "holdfast.slots", "8");
         try (Holdfast service = Holdfast.connect(settings); Holdfast remote = Holdfast.connect(settings)) {
-            Runnable planned = TccBench.purchase(service);
-            TccBench.Stock stock = service.branch(TccBench.Stock.class);
-            TccBench.Money money = service.branch(TccBench.Money.class);
+            Runnable planned = IdleBranches.localOrders(service);
+            IdleBranches.Stock stock = service.branch(IdleBranches.Stock.class);
+            IdleBranches.Money money = service.branch(IdleBranches.Money.class);
             Runnable body = () -> {
                 stock.reserve("tea");
                 money.charge(1);

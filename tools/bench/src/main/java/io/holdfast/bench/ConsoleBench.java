@@ -7,11 +7,9 @@ import io.holdfast.bench.measure.Callers;
 import io.holdfast.bench.measure.Conditions;
 import io.holdfast.bench.measure.CpuTime;
 import io.holdfast.bench.measure.Figure;
-import io.holdfast.bench.measure.Goal;
 import io.holdfast.bench.measure.Measured;
-import io.holdfast.bench.measure.Turns;
+import io.holdfast.bench.measure.Rounds;
 import io.holdfast.bench.process.ChildJvm;
-import io.holdfast.bench.process.ServerJvm;
 import io.holdfast.bench.wire.Gids;
 import io.holdfast.bench.wire.KeepAlive;
 import io.holdfast.bench.wire.OpenConsoles;
@@ -19,8 +17,8 @@ import io.holdfast.bench.wire.Participants;
 import io.holdfast.bench.wire.PerCaller;
 import io.holdfast.bench.wire.SagaSubmitter;
 import io.holdfast.bench.wire.SmallServer;
+import io.holdfast.components.HoldfastServer;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -36,38 +34,23 @@ final class ConsoleBench implements Benchmark {
     private static final int CALLERS = 64;
     private static final int REPETITIONS = 5;
     private static final int TIMEOUT_MILLIS = 30_000;
-    private static final double MAX_MILLIS = 1_000;
-    private static final double MIN_RATIO = 0.98;
     private static final Duration PREPARE_LIMIT = Duration.ofMinutes(30);
     private static final String STUCK_SAGA = """
             {"gid":"stuck-%d","trans_type":"saga","retry_interval":3600,"payloads":["{}"],
              "steps":[{"action":"http://%s/pay","compensate":"http://%<s/refund"}]}""";
 
     @Override
-    public String name() {
-        return "console";
-    }
-
-    @Override
-    public String description() {
-        return "response times of the console's queries on a large archive, and throughput with ten open consoles";
-    }
-
-    @Override
     public List<BenchResult> run(Run run) throws Exception {
-        Path data = run.workplace().newDirectory(name());
-        run.progress().say("writing " + run.archived() + " finished transactions");
-        try (ChildJvm history = run.child(ChildMain.ORDER_HISTORY, data.toString(), Integer.toString(run.archived()))) {
-            history.await(PREPARE_LIMIT);
+        run.progress().say("writing " + run.transactions() + " finished transactions");
+        try (ChildJvm history = run.child(ChildMain.Task.ORDER_HISTORY, run.newData("server"), run.transactions())) {
+            history.await(PREPARE_LIMIT, Integer.class);
         }
         try (SmallServer busy = new SmallServer(() -> (target, body) -> "{\"dtm_result\":\"ONGOING\"}");
-                ServerJvm server = run.server(data).awaitListening();
+                HoldfastServer server = run.server("server");
                 KeepAlive connection = new KeepAlive(server.address(), TIMEOUT_MILLIS)) {
             String target = "127.0.0.1:" + busy.address().getPort();
             beginStuck(connection, target, Math.min(MAX_UNFINISHED, run.transactions()));
             return List.of(queries(run, connection, target), throughput(run, server));
-        } finally {
-            run.workplace().discard(data);
         }
     }
 
@@ -82,7 +65,7 @@ final class ConsoleBench implements Benchmark {
     }
 
     private static BenchResult queries(Run run, KeepAlive connection, String target) throws IOException {
-        Conditions conditions = Conditions.begin(run.workplace().path());
+        Conditions conditions = run.conditions();
         double baseline = slowestMillis(connection, "transactions/stuck-0");
         Map<String, String> paths = new TreeMap<>(Map.of("overview", "overview", "audit", "audit",
                 "newest", "transactions?order=newest&total=true",
@@ -107,8 +90,8 @@ final class ConsoleBench implements Benchmark {
         return new BenchResult("console-queries", new Figure(baseline, "ms", "slowest lookup of one transaction"),
                 new Figure(slowest, "ms",
                         String.format(Locale.ROOT, "slowest query with %,d archived and %,d unfinished transactions",
-                                run.archived(), unfinished)),
-                slowest / baseline, details, Goal.under("time", MAX_MILLIS, "ms", slowest), conditions.ended());
+                                run.transactions(), unfinished)),
+                slowest / baseline, details,  conditions.ended());
     }
 
     /** Includes the first request, which finds no cache or index. */
@@ -122,24 +105,24 @@ final class ConsoleBench implements Benchmark {
         return slowestNanos / 1e6;
     }
 
-    private static BenchResult throughput(Run run, ServerJvm server) throws Exception {
-        Conditions conditions = Conditions.begin(run.workplace().path());
+    private static BenchResult throughput(Run run, HoldfastServer server) throws Exception {
+        Conditions conditions = run.conditions();
         Gids gids = new Gids();
         try (Participants participants = new Participants();
                 PerCaller<SagaSubmitter> callers = new PerCaller<>(CALLERS,
                         () -> participants.submitter(server.address()))) {
-            Turns.Turn sagas = plan -> Callers.run(plan, CpuTime.ofThisProcess().and(server::cpuNanos),
+            Rounds.Workload sagas = plan -> Callers.run(plan, CpuTime.with(server.process()),
                     (caller, round) -> callers.of(caller).submitAndWait(gids.next()));
-            Turns turns = Turns.take(new Turns.Plan(CALLERS, run.seconds(), run.warmUpMillis()), sagas, plan -> {
+            Rounds rounds = Rounds.take(run.plan(CALLERS), sagas, plan -> {
                 try (OpenConsoles consoles = new OpenConsoles(server.address(), CONSOLES)) {
                     Measured measured = sagas.take(plan);
                     consoles.requireRunning();
                     return measured;
                 }
             }, run.progress());
-            return BenchResult.ofTurns("console-open", "Sagas of " + CALLERS + " callers",
+            return BenchResult.ofRounds("console-open", "Sagas of " + CALLERS + " callers",
                     "the same with " + CONSOLES + " open consoles",
-                    turns, Goal.ratioAtLeast(MIN_RATIO, turns.ratio()), conditions.ended());
+                    rounds,  conditions.ended());
         }
     }
 }

@@ -8,30 +8,18 @@ import io.holdfast.bench.orders.OrderLoad;
 import io.holdfast.bench.orders.OrderRounds;
 import io.holdfast.bench.orders.Role;
 import io.holdfast.bench.orders.Round;
-import io.holdfast.bench.process.ServerJvm;
+import io.holdfast.components.HoldfastServer;
 import io.holdfast.components.MissingProgramException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
 /** The workload of {@link OrdersBench} in other deployments, and the separate warm-up of server and client. */
 final class OrderVariantsBench implements Benchmark {
     @Override
-    public String name() {
-        return "orders-variants";
-    }
-
-    @Override
-    public String description() {
-        return "orders on MariaDB, with remote branches, with joined services, and with a new server or client";
-    }
-
-    @Override
     public List<BenchResult> run(Run run) throws Exception {
-        Path data = run.workplace().newDirectory(name());
-        OrderRounds rounds = new OrderRounds(run.workplace(), run.seconds(), run.progress());
-        try (OrderDatabase database = OrderDatabase.postgres(run.workplace());
-                ServerJvm server = run.server(data).awaitListening();
+        OrderRounds rounds = new OrderRounds(run.directory(), run.seconds(), run.progress());
+        try (OrderDatabase database = OrderDatabase.postgres(run.directory());
+                HoldfastServer server = run.server("server");
                 OrderJvm application = run.orderApplication()) {
             BenchResult warm = rounds.compare("orders-local", application.connect(Role.LOCAL, database, server),
                     OrderLoad.SPREAD);
@@ -50,7 +38,7 @@ final class OrderVariantsBench implements Benchmark {
                 second.disconnect();
             }
             // Last, because a second JDBC driver changes the application's compiled code.
-            try (OrderDatabase mariaDb = OrderDatabase.mariaDb(run.workplace())) {
+            try (OrderDatabase mariaDb = OrderDatabase.mariaDb(run.directory())) {
                 rows.add(rounds.compare("orders-mariadb", application.connect(Role.LOCAL, mariaDb, server),
                         OrderLoad.SPREAD));
                 application.disconnect();
@@ -58,20 +46,15 @@ final class OrderVariantsBench implements Benchmark {
                 run.progress().say("skipped orders-mariadb, because " + e.getMessage());
             }
             return rows;
-        } finally {
-            run.workplace().discard(data);
         }
     }
 
     private Round onNewServer(Run run, OrderRounds rounds, OrderJvm application, OrderDatabase database)
             throws Exception {
-        Path data = run.workplace().newDirectory(name());
-        try (ServerJvm server = run.server(data).awaitListening()) {
+        try (HoldfastServer server = run.server("new-server")) {
             Round early = rounds.early(application.connect(Role.LOCAL, database, server));
             application.disconnect();
             return early;
-        } finally {
-            run.workplace().discard(data);
         }
     }
 }

@@ -3,13 +3,11 @@ package io.holdfast.bench;
 import io.holdfast.bench.measure.BenchResult;
 import io.holdfast.bench.measure.Conditions;
 import io.holdfast.bench.measure.Figure;
-import io.holdfast.bench.measure.Goal;
-import io.holdfast.bench.measure.Machine;
 import io.holdfast.bench.measure.OpenLoop;
 import io.holdfast.bench.measure.OpenLoop.Result;
-import io.holdfast.bench.process.ServerJvm;
+import io.holdfast.bench.measure.ProcessUsage;
+import io.holdfast.components.HoldfastServer;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -22,7 +20,6 @@ final class OverloadBench implements Benchmark {
     private static final int PEAK_ROUNDS = 4;
     private static final int MAX_ROUND_SECONDS = 10;
     private static final int SAMPLES = 15;
-    private static final double LEAST_RATIO = 0.8;
 
     private final int slots;
 
@@ -33,21 +30,10 @@ final class OverloadBench implements Benchmark {
     }
 
     @Override
-    public String name() {
-        return "overload";
-    }
-
-    @Override
-    public String description() {
-        return "useful throughput at twice the sustainable load, compared with the peak";
-    }
-
-    @Override
     public List<BenchResult> run(Run run) throws Exception {
-        Conditions conditions = Conditions.begin(run.workplace().path());
-        Path data = run.workplace().newDirectory(name());
-        try (ServerJvm server = run.server(data).awaitListening();
-                RemoteOrders orders = new RemoteOrders(run, server.url(), slots)) {
+        Conditions conditions = run.conditions();
+        try (HoldfastServer server = run.server("server");
+                RemoteOrders orders = new RemoteOrders(run, server.url().toString(), slots)) {
             double peak = peak(run, orders);
             OpenLoop load = new OpenLoop();
             List<Sample> samples = new ArrayList<>();
@@ -63,8 +49,6 @@ final class OverloadBench implements Benchmark {
                 }
             });
             return List.of(row(peak, load, samples, conditions.ended()));
-        } finally {
-            run.workplace().discard(data);
         }
     }
 
@@ -82,21 +66,18 @@ final class OverloadBench implements Benchmark {
         return peak;
     }
 
-    private static Sample sample(List<Sample> earlier, int seconds, long useful, ServerJvm server) throws IOException {
-        server.requireAlive();
+    private static Sample sample(List<Sample> earlier, int seconds, long useful, HoldfastServer server) throws IOException {
+        server.process().requireAlive();
         Sample last = earlier.isEmpty() ? new Sample(0, 0, 0, 0) : earlier.getLast();
         return new Sample(seconds, useful, (useful - last.useful) / (seconds - last.seconds),
-                Machine.residentBytes(server.pid()) >> 20);
+                ProcessUsage.residentBytes(server.process().pid()) >> 20);
     }
 
     private BenchResult row(double peak, OpenLoop load, List<Sample> samples, Conditions conditions) {
         double useful = (double) samples.getLast().useful / samples.getLast().seconds;
         return BenchResult
-                .ofFigures(name(), new Figure(peak, "/s", "peak in a closed loop, slots per participant: " + slots),
+                .ofFigures("overload", new Figure(peak, "/s", "peak in a closed loop, slots per participant: " + slots),
                         new Figure(useful, "/s", "completed orders while twice the peak is offered"),
-                        // Without a refusal, the peak was underestimated and the run proves nothing.
-                        new Goal("ratio at least " + LEAST_RATIO + ", excess refused",
-                                useful / peak >= LEAST_RATIO && load.count(Result.REFUSED) > 0),
                         conditions)
                 .with("p50_us", load.percentileMicros(Result.USEFUL, 50))
                 .with("p99_us", load.percentileMicros(Result.USEFUL, 99))

@@ -2,6 +2,7 @@ package io.holdfast.bench;
 
 import io.holdfast.api.UnavailableException;
 import io.holdfast.bench.child.ChildMain;
+import io.holdfast.bench.child.IdleBranches;
 import io.holdfast.bench.child.SlowService;
 import io.holdfast.bench.measure.Callers;
 import io.holdfast.bench.measure.CpuTime;
@@ -21,24 +22,23 @@ import org.jspecify.annotations.Nullable;
 final class RemoteOrders implements AutoCloseable {
     private static final Duration START_LIMIT = Duration.ofMinutes(2);
     private static final int RETRY_MILLIS = 200;
-    private static final int PRICE = 450;
 
     private final Map<String, ChildJvm> services = new LinkedHashMap<>();
     private final Holdfast holdfast;
-    private final SlowService.Stock stock;
-    private final SlowService.Money money;
+    private final IdleBranches.Stock stock;
+    private final IdleBranches.Money money;
 
-    /** Returns after the first successful order. If it fails, the workplace ends the processes. */
+    /** Returns after the first successful order. If it fails, the processes end with the run. */
     RemoteOrders(Run run, String servers, int slots) throws IOException, InterruptedException {
         for (String branch : SlowService.BRANCHES) {
-            services.put(branch, run.child(ChildMain.SLOW_SERVICE, branch, servers, Integer.toString(slots)));
+            services.put(branch, run.child(ChildMain.Task.SLOW_SERVICE, branch, servers, slots));
         }
         for (ChildJvm service : services.values()) {
-            service.await(START_LIMIT);
+            service.await(START_LIMIT, String.class);
         }
         holdfast = Holdfast.connect(Map.of("holdfast.server", servers));
-        stock = holdfast.branch(SlowService.Stock.class);
-        money = holdfast.branch(SlowService.Money.class);
+        stock = holdfast.branch(IdleBranches.Stock.class);
+        money = holdfast.branch(IdleBranches.Money.class);
         long giveUpAt = System.nanoTime() + START_LIMIT.toNanos();
         while (place() != Result.USEFUL) {
             if (System.nanoTime() - giveUpAt > 0) {
@@ -52,7 +52,7 @@ final class RemoteOrders implements AutoCloseable {
     /** An order is useful if both Confirms ran while its caller waited. */
     Result place() {
         try {
-            return switch (holdfast.tcc().and(stock::reserve, "tea").and(money::charge, PRICE).run()) {
+            return switch (IdleBranches.order(holdfast, stock, money)) {
                 case Outcome.Confirmed<Void> confirmed -> confirmed.done() ? Result.USEFUL : Result.FAILED;
                 case Outcome.Cancelled<Void> cancelled -> classify(cancelled.cause());
                 case Outcome.Pending<Void> pending -> Result.FAILED;
@@ -86,7 +86,7 @@ final class RemoteOrders implements AutoCloseable {
     /** The process ids of the client and the services. */
     Map<String, Long> pids() {
         Map<String, Long> pids = new LinkedHashMap<>(Map.of("client", ProcessHandle.current().pid()));
-        services.forEach((branch, service) -> pids.put(branch, service.pid()));
+        services.forEach((branch, service) -> pids.put(branch, service.process().pid()));
         return pids;
     }
 

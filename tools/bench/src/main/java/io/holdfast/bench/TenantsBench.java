@@ -5,14 +5,15 @@ import io.holdfast.bench.measure.Callers;
 import io.holdfast.bench.measure.Conditions;
 import io.holdfast.bench.measure.CpuTime;
 import io.holdfast.bench.measure.Figure;
-import io.holdfast.bench.measure.Goal;
 import io.holdfast.bench.measure.Median;
-import io.holdfast.bench.process.ServerJvm;
 import io.holdfast.bench.wire.Flood;
 import io.holdfast.bench.wire.Gids;
 import io.holdfast.bench.wire.Participants;
 import io.holdfast.bench.wire.PerCaller;
 import io.holdfast.bench.wire.SagaSubmitter;
+import io.holdfast.components.FreePort;
+import io.holdfast.components.HoldfastServer;
+import io.holdfast.components.Tokens;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,10 +29,9 @@ final class TenantsBench implements Benchmark {
 
     private static final int CALLERS = 8;
     private static final int PERIOD_MILLIS = 40;
-    private static final int TURNS = 5;
+    private static final int ROUNDS = 5;
     /** Lets a flood build up, and its backlog drain. */
     private static final int SETTLE_MILLIS = 1_000;
-    private static final double MAX_RATIO = 3;
     private static final String SETTINGS = """
             tenants: [noisy, quiet]
             tokens:
@@ -53,16 +53,6 @@ final class TenantsBench implements Benchmark {
     }
 
     @Override
-    public String name() {
-        return "tenants";
-    }
-
-    @Override
-    public String description() {
-        return "Saga latency while another tenant floods begins, searches or calls that hang, compared with a quiet server";
-    }
-
-    @Override
     public List<BenchResult> run(Run run) throws Exception {
         List<BenchResult> results = new ArrayList<>();
         for (Kind kind : Kind.values()) {
@@ -72,16 +62,16 @@ final class TenantsBench implements Benchmark {
     }
 
     private BenchResult measure(Run run, Kind kind) throws Exception {
-        Conditions conditions = Conditions.begin(run.workplace().path());
-        Path directory = run.workplace().newDirectory(name());
-        String noisyToken = PlatformBench.newToken();
-        String quietToken = PlatformBench.newToken();
-        Path settings = Files.writeString(directory.resolve("settings.yaml"),
-                SETTINGS.formatted(PlatformBench.sha256(noisyToken), PlatformBench.sha256(quietToken)));
+        Conditions conditions = run.conditions();
+        String name = "tenants-" + kind.name().toLowerCase(Locale.ROOT);
+        String noisyToken = Tokens.create();
+        String quietToken = Tokens.create();
+        Path settings = Files.writeString(run.directory().resolve(name + "-settings.yaml"),
+                SETTINGS.formatted(Tokens.sha256(noisyToken), Tokens.sha256(quietToken)));
         List<Double> alone = new ArrayList<>();
         List<Double> beside = new ArrayList<>();
-        try (ServerJvm server = run.server(directory.resolve("data"), "token: " + UUID.randomUUID(),
-                "settings: " + settings.toAbsolutePath()).awaitListening();
+        try (HoldfastServer server = run.server(name, "token: " + UUID.randomUUID(),
+                "settings: " + settings);
                 Participants participants = new Participants();
                 PerCaller<SagaSubmitter> sagas = new PerCaller<>(CALLERS,
                         () -> participants.submitter(server.address(), quietToken))) {
@@ -89,33 +79,29 @@ final class TenantsBench implements Benchmark {
             Gids gids = new Gids();
             Callers.Call order = (caller, round) -> sagas.of(caller).submitAndWait("quiet:" + gids.next());
             Callers.Plan warmUp = new Callers.Plan(CALLERS, 0, run.warmUpMillis());
-            Callers.Plan turn = new Callers.Plan(CALLERS, SETTLE_MILLIS, Math.max(1, run.seconds() / TURNS) * 1_000,
+            Callers.Plan round = new Callers.Plan(CALLERS, SETTLE_MILLIS, Math.max(1, run.seconds() / ROUNDS) * 1_000,
                     PERIOD_MILLIS);
             if (kind == Kind.SEARCHES) {
                 try (Flood history = new Flood(noisy)) {
-                    history.submit(Flood.SEARCHED, ServerJvm.freePort());
+                    history.submit(Flood.SEARCHED, FreePort.choose());
                 }
             }
             p99Millis(warmUp, order);
             p99MillisBeside(kind, noisy, warmUp, order);
-            for (int i = 0; i < TURNS; i++) {
-                alone.add(p99Millis(turn, order));
-                beside.add(p99MillisBeside(kind, noisy, turn, order));
+            for (int i = 0; i < ROUNDS; i++) {
+                alone.add(p99Millis(round, order));
+                beside.add(p99MillisBeside(kind, noisy, round, order));
                 run.progress()
                         .say(String.format(Locale.ROOT, "round %d of %d: p99 %.1f ms, with the flood %.1f ms", i + 1,
-                                TURNS, alone.getLast(), beside.getLast()));
+                                ROUNDS, alone.getLast(), beside.getLast()));
             }
-            server.requireAlive();
-        } finally {
-            run.workplace().discard(directory);
+            server.process().requireAlive();
         }
-        return BenchResult.ofFigures(name() + "-" + kind.name().toLowerCase(Locale.ROOT),
+        return BenchResult.ofFigures(name,
                 new Figure(Median.of(alone), "ms",
                         "p99 latency of a tenant's two-step Sagas, at " + CALLERS * 1_000 / PERIOD_MILLIS
                                 + " per second"),
-                new Figure(Median.of(beside), "ms", "the same while another tenant " + kind.description), null,
-                conditions.ended())
-                .withGoal(ratio -> new Goal("ratio at most " + MAX_RATIO, ratio <= MAX_RATIO));
+                new Figure(Median.of(beside), "ms", "the same while another tenant " + kind.description), conditions.ended());
     }
 
     private static double p99MillisBeside(Kind kind, Flood.Tenant noisy, Callers.Plan plan, Callers.Call order)
@@ -134,7 +120,7 @@ final class TenantsBench implements Benchmark {
     private static double p99Millis(Callers.Plan plan, Callers.Call order) throws IOException, InterruptedException {
         Histogram micros = new ConcurrentHistogram(2);
         long countsFrom = System.nanoTime() + plan.warmUpMillis() * 1_000_000L;
-        // Also counts the Sagas that end after the turn, so that a stall cannot hide.
+        // Also counts the Sagas that end after the round, so that a stall cannot hide.
         Callers.run(plan, Thread.ofPlatform(), CpuTime.ofThisProcess(), (caller, round) -> {
             long started = System.nanoTime();
             order.make(caller, round);

@@ -1,4 +1,4 @@
-/** Benchmarks. Each compares Holdfast with the floor of the machine, measured in the same run. */
+/** Benchmarks. Each compares Holdfast with the baseline of the machine, measured in the same run. */
 @NullMarked
 package io.holdfast.bench;
 

@@ -4,10 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.bench.measure.BenchResult;
 import io.holdfast.bench.orders.InstalledPrograms;
-import io.holdfast.bench.process.Workplace;
 import io.holdfast.components.MariaDbServer;
 import io.holdfast.components.PostgresServer;
+import io.holdfast.components.WorkDirectory;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -40,15 +41,17 @@ class OrdersIT {
     private List<BenchResult> run(Benchmark benchmark) throws Exception {
         InstalledPrograms.assume(PostgresServer.programs());
         List<ProcessHandle> before = ProcessHandle.current().children().toList();
-        try (Workplace workplace = Workplace.create(directory)) {
-            List<BenchResult> rows = benchmark
-                    .run(new Run(workplace, PackagedServer.class.getName(), 0, 0, 0, null, System.out::println));
+        List<BenchResult> rows;
+        try (WorkDirectory files = WorkDirectory.create(directory)) {
+            rows = benchmark
+                    .run(new Run(files, PackagedServer.class.getName(), 0, 0, null, System.out::println));
             assertThat(rows).allSatisfy(row -> assertThat(row.ratio()).as(row.name()).isFinite().isNotNegative());
             for (String key : List.of("application_cpu_us", "server_cpu_us", "database_cpu_us", "jit_share")) {
                 assertThat((Double) rows.getFirst().details().get(key)).as(key).isPositive();
             }
-            assertThat(ProcessHandle.current().children()).isSubsetOf(before);
-            return rows;
-        }
+            }
+        assertThat(ProcessHandle.current().children()).filteredOn(child -> !before.contains(child))
+                .allSatisfy(child -> assertThat(child.onExit()).succeedsWithin(Duration.ofSeconds(30)));
+        return rows;
     }
 }

@@ -1,4 +1,4 @@
-/** The demo: a mall with a gateway and four services, a coordinator, a load, faults, and an independent judge. */
+/** The demo: a shop with a gateway and four services, a coordinator, a load, faults, and an independent verifier. */
 @NullMarked
 package io.holdfast.examples;
 

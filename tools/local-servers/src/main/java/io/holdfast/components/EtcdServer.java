@@ -24,7 +24,7 @@ public final class EtcdServer {
     private final int port;
     private final int peerPort;
     private int cluster;
-    private @Nullable SiteProcess process;
+    private @Nullable ChildProcess process;
 
     private EtcdServer(Path program, Site site, int port, int peerPort) {
         this.program = program;
@@ -47,7 +47,7 @@ public final class EtcdServer {
 
     /** Starts it again with the data that it has. */
     public void start() throws IOException, InterruptedException {
-        launch(url(), List.of()).awaitAnswer(() -> post("/v3/kv/range", "{\"key\":\"YQ==\"}"));
+        launch(url(), List.of()).await(() -> post("/v3/kv/range", "{\"key\":\"YQ==\"}"));
     }
 
     /** Restarts it with the JSON gateway disabled and additional flags. Only gRPC clients can use it afterwards. */
@@ -57,7 +57,7 @@ public final class EtcdServer {
         List<String> all = new ArrayList<>(List.of("--enable-grpc-gateway=false", "--listen-metrics-urls", metrics));
         all.addAll(List.of(flags));
         HttpRequest health = HttpRequest.newBuilder(URI.create(metrics + "/health")).timeout(ANSWER_WAIT).build();
-        launch(isTls ? "https://127.0.0.1:" + port : url(), all).awaitAnswer(() -> {
+        launch(isTls ? "https://127.0.0.1:" + port : url(), all).await(() -> {
             if (http.send(health, HttpResponse.BodyHandlers.discarding()).statusCode() != 200) {
                 throw new IOException("the health check fails");
             }
@@ -72,20 +72,20 @@ public final class EtcdServer {
         post("/v3/auth/enable", "{}");
     }
 
-    private SiteProcess launch(String clientUrl, List<String> flags) throws IOException {
+    private ChildProcess launch(String clientUrl, List<String> flags) throws IOException {
         String peer = "http://127.0.0.1:" + peerPort;
         List<String> command = new ArrayList<>(List.of(program.toString(), "--data-dir",
                 site.directory().resolve("etcd-" + cluster).toString(), "--listen-client-urls", clientUrl,
                 "--advertise-client-urls", clientUrl, "--listen-peer-urls", peer, "--initial-advertise-peer-urls", peer,
                 "--initial-cluster", "default=" + peer, "--initial-cluster-token", "token-" + cluster));
         command.addAll(flags);
-        process = SiteProcess.start(site, "etcd", command);
+        process = ChildProcess.start(site, "etcd", command);
         return process;
     }
 
     /** Ends it with SIGKILL. */
     public void stop() throws InterruptedException {
-        SiteProcess running = process;
+        ChildProcess running = process;
         if (running != null) {
             running.kill();
         }

@@ -33,7 +33,7 @@ public final class MariaDbServer {
     public static MariaDbServer start(Site site, String... options)
             throws MissingProgramException, IOException, InterruptedException {
         Path server = Programs.required(SERVER);
-        SiteProcess.start(site, "mariadb-install", command(Programs.required(INSTALLER), site,
+        ChildProcess.start(site, "mariadb-install", command(Programs.required(INSTALLER), site,
                 List.of("--auth-root-authentication-method=normal", "--skip-test-db"))).awaitSuccess();
         MariaDbServer started = new MariaDbServer(FreePort.choose());
         Path directory = site.directory();
@@ -42,7 +42,7 @@ public final class MariaDbServer {
                 "--skip-name-resolve", "--innodb-buffer-pool-size=64M", "--innodb-log-file-size=32M",
                 "--performance-schema=off"));
         all.addAll(List.of(options));
-        SiteProcess.start(site, "mariadb", command(server, site, all)).awaitAnswer(started::ask);
+        ChildProcess.start(site, "mariadb", command(server, site, all)).await(started::ask);
         return started;
     }
 

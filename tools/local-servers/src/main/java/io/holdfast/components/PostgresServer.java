@@ -56,7 +56,7 @@ public final class PostgresServer {
         PostgresServer server = install(site);
         List<String> all = new ArrayList<>(List.of("-D", data.toString()));
         all.addAll(List.of(options));
-        SiteProcess.start(site, SERVER, command(SERVER, all)).awaitAnswer(() -> {
+        ChildProcess.start(site, SERVER, command(SERVER, all)).await(() -> {
             if (Files.readAllLines(data.resolve("postmaster.pid")).stream()
                     .noneMatch(line -> line.startsWith("ready"))) {
                 throw new IOException("it does not accept connections yet");
@@ -97,7 +97,7 @@ public final class PostgresServer {
     private static void run(Site site, String name, String program, List<String> options)
             throws MissingProgramException, IOException, InterruptedException {
         try {
-            SiteProcess.start(site, name, command(program, options)).awaitSuccess();
+            ChildProcess.start(site, name, command(program, options)).awaitSuccess();
         } catch (IOException e) {
             throw isRoot()
                     ? new IOException(e.getMessage()

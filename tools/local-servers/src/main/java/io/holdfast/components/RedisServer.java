@@ -23,7 +23,7 @@ public final class RedisServer {
     private final int port;
     private final Site site;
     private final List<String> options;
-    private volatile @Nullable SiteProcess process;
+    private volatile @Nullable ChildProcess process;
 
     private RedisServer(Path client, int port, Site site, List<String> options) {
         this.client = client;
@@ -62,14 +62,14 @@ public final class RedisServer {
             command.add(1, Files.writeString(directory.resolve("sentinel.conf"), "").toString());
         }
         command.addAll(options);
-        SiteProcess started = SiteProcess.start(site, "redis", command);
+        ChildProcess started = ChildProcess.start(site, "redis", command);
         process = started;
-        started.awaitAnswer(() -> command("PING"));
+        started.await(() -> command("PING"));
     }
 
     /** Ends the server with SIGKILL and starts it again on the same port. It has the data that its options have made it store. */
     public void restart() throws IOException, InterruptedException {
-        SiteProcess running = process;
+        ChildProcess running = process;
         if (running != null) {
             running.kill();
         }

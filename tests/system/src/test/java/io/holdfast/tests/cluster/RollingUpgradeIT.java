@@ -2,8 +2,8 @@ package io.holdfast.tests.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.components.WorkDirectory;
 import io.holdfast.examples.process.EmbeddedDatabase;
-import io.holdfast.examples.process.WorkDirectory;
 import io.holdfast.tests.process.Audit.Kept;
 import io.holdfast.tests.process.Crowd;
 import io.holdfast.tests.process.Eventually;

@@ -63,7 +63,7 @@ class DemoEndIT {
                 () -> demo.said().contains("placed") || !demo.process().isAlive());
         assertThat(demo.process().isAlive()).as("%s", demo.said()).isTrue();
         List<ProcessHandle> family = new ArrayList<>(demo.process().descendants().toList());
-        try (DirectoryStream<Path> runs = Files.newDirectoryStream(demo.temporary(), "holdfast-demo-*")) {
+        try (DirectoryStream<Path> runs = Files.newDirectoryStream(demo.temporary(), "holdfast-run-*")) {
             for (Path run : runs) {
                 long pid = Long.parseLong(Files.readAllLines(run.resolve("postgres-data/postmaster.pid")).getFirst());
                 family.add(ProcessHandle.of(pid).orElseThrow());

@@ -5,14 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.linecorp.armeria.common.HttpStatus;
 import com.linecorp.armeria.common.MediaType;
 import com.linecorp.armeria.server.Server;
+import io.holdfast.components.ChildProcess;
 import io.holdfast.components.FreePort;
+import io.holdfast.components.JavaProgram;
+import io.holdfast.components.WorkDirectory;
+import io.holdfast.examples.fault.PlantedBug;
 import io.holdfast.examples.gateway.GatewayService;
 import io.holdfast.examples.market.OrderMode;
 import io.holdfast.examples.market.OrderRequest;
 import io.holdfast.examples.participant.MallService;
-import io.holdfast.examples.process.ChildProcess;
-import io.holdfast.examples.process.JavaProcess;
-import io.holdfast.examples.process.WorkDirectory;
+import io.holdfast.examples.process.ShopConfig;
 import io.holdfast.tests.process.ServerProcess;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -21,9 +23,9 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -38,14 +40,12 @@ import org.junit.jupiter.params.provider.EnumSource;
 class GatewayIT {
     private static final long SOLD_OUT = 2;
     private static final long THERE = 7;
-    private static final Duration START_LIMIT = Duration.ofSeconds(60);
 
     private static final ConcurrentLinkedQueue<String> CALLS = new ConcurrentLinkedQueue<>();
     private static final HttpClient HTTP = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private static Server participants;
     private static ServerProcess coordinator;
     private static WorkDirectory directory;
-    private static JavaProcess program;
     private static ChildProcess gateway;
     private static URI url;
 
@@ -63,19 +63,15 @@ class GatewayIT {
         coordinator = ServerProcess.start(place.resolve("data"), FreePort.choose());
         coordinator.awaitListening();
         directory = WorkDirectory.create();
-        int port = FreePort.choose();
-        url = URI.create("http://127.0.0.1:" + port);
-        List<String> arguments = new ArrayList<>(List.of("--coordinator", coordinator.url(), "--seed", "1",
-                "--planned-orders", "100", "--parent", Long.toString(ProcessHandle.current().pid()), "--port",
-                Integer.toString(port)));
+        url = URI.create("http://127.0.0.1:" + FreePort.choose());
+        Map<MallService, URI> services = new EnumMap<>(MallService.class);
         for (MallService service : MallService.values()) {
-            arguments.addAll(List.of("--service",
-                    service.name() + "=http://127.0.0.1:" + participants.activeLocalPort()));
+            services.put(service, URI.create("http://127.0.0.1:" + participants.activeLocalPort()));
         }
-        program = new JavaProcess("gateway", List.of("-XX:TieredStopAtLevel=1", "-Xmx128m"),
-                GatewayService.class.getName(), arguments);
-        gateway = program.start(directory);
-        gateway.awaitListening(START_LIMIT);
+        gateway = new ShopConfig(ProcessHandle.current().pid(), directory.directory(), 1, 100, false, PlantedBug.NONE, false,
+                List.of(URI.create(coordinator.url())), url, services, Map.of(), null, null).start(directory, "gateway",
+                        new JavaProgram(GatewayService.class.getName(), List.of("-XX:TieredStopAtLevel=1", "-Xmx128m")));
+        gateway.awaitOutput(ShopConfig.READY);
     }
 
     @AfterAll
@@ -94,9 +90,8 @@ class GatewayIT {
         assertThat(place(good)).isEqualTo("200 CONFIRMED");
         assertThat(place(hopeless)).isEqualTo("409 REJECTED insufficient_stock");
 
-        gateway.kill();
-        gateway = program.start(directory);
-        gateway.awaitListening(START_LIMIT);
+        gateway.restart();
+        gateway.awaitOutput(ShopConfig.READY);
 
         long before = tries("good-" + mode);
         assertThat(place(good)).isEqualTo("200 CONFIRMED");

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The demo as it is shipped, with a mistake built in on purpose: the judge has to find each, by the figure that is there for it. A
+ * The demo as it is shipped, with a mistake built in on purpose: the verifier has to find each, by the figure that is there for it. A
  * short run for each, two at a time and beside nothing else, because each is eight processes.
  */
 @Tag("alone")
@@ -83,7 +83,7 @@ class PlantedBugsIT {
     }
 
     @TestFactory
-    Stream<DynamicTest> theJudgeFinds() {
+    Stream<DynamicTest> verifierFinds() {
         return RUNS.entrySet().stream().map(run -> DynamicTest.dynamicTest(run.getKey().option(),
                 () -> requireFound(run.getKey(), run.getValue().get())));
     }
@@ -93,7 +93,7 @@ class PlantedBugsIT {
         assertThat(outcome.report.path("verdict").asText()).isEqualTo("failed");
         assertThat(outcome.report.findValue(plant.figure).asLong()).as("%s", outcome.report).isPositive();
         assertThat(outcome.report.path("details").path("failures").toString()).contains(plant.figure + "=");
-        assertThat(outcome.keptEvidence).as("what the judge saw is kept").isTrue();
+        assertThat(outcome.keptEvidence).as("what the verifier saw is kept").isTrue();
     }
 
     private static Outcome run(Plant plant) throws Exception {

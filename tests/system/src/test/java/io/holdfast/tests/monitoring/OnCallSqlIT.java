@@ -3,8 +3,8 @@ package io.holdfast.tests.monitoring;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.api.Operation;
+import io.holdfast.components.WorkDirectory;
 import io.holdfast.examples.process.EmbeddedDatabase;
-import io.holdfast.examples.process.WorkDirectory;
 import io.holdfast.fence.BranchCall;
 import io.holdfast.fence.Dialect;
 import io.holdfast.fence.FenceResult;

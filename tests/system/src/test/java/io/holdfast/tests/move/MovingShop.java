@@ -3,8 +3,8 @@ package io.holdfast.tests.move;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.components.FreePort;
+import io.holdfast.components.WorkDirectory;
 import io.holdfast.examples.process.EmbeddedDatabase;
-import io.holdfast.examples.process.WorkDirectory;
 import io.holdfast.move.MoveCommand;
 import io.holdfast.tests.faults.Relay;
 import io.holdfast.tests.process.Eventually;

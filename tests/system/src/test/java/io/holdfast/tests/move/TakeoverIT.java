@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.holdfast.components.FreePort;
+import io.holdfast.components.WorkDirectory;
 import io.holdfast.examples.process.EmbeddedDatabase;
-import io.holdfast.examples.process.WorkDirectory;
 import io.holdfast.router.internal.dtm.DtmClient;
 import io.holdfast.router.internal.dtm.Http;
 import io.holdfast.router.internal.journal.Database;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.client.Holdfast;
 import io.holdfast.components.FreePort;
+import io.holdfast.components.WorkDirectory;
 import io.holdfast.examples.process.EmbeddedDatabase;
-import io.holdfast.examples.process.WorkDirectory;
 import io.holdfast.tests.process.Eventually;
 import io.holdfast.tests.process.ServerProcess;
 import java.nio.file.Files;

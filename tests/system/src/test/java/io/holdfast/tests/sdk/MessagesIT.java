@@ -1,8 +1,8 @@
 package io.holdfast.tests.sdk;
 
 import io.holdfast.components.FreePort;
+import io.holdfast.components.WorkDirectory;
 import io.holdfast.examples.process.EmbeddedDatabase;
-import io.holdfast.examples.process.WorkDirectory;
 import io.holdfast.tests.process.Eventually;
 import io.holdfast.tests.process.ServerProcess;
 import java.nio.file.Path;

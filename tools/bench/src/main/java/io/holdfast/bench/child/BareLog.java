@@ -13,7 +13,7 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The floor: the lowest possible cost of a durable record. Callers copy records into one of two buffers. One thread writes the collected
+ * The baseline: the lowest possible cost of a durable record. Callers copy records into one of two buffers. One thread writes the collected
  * records to a preallocated file with O_DSYNC, and wakes all their callers with one future. It has no entries, no state and no recovery.
  */
 final class BareLog implements AutoCloseable {

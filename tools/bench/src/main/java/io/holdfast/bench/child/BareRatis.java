@@ -31,8 +31,8 @@ import org.apache.ratis.util.TimeDuration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The floor of a group: one peer of Apache Ratis with a state machine that does nothing. Callers copy records into a buffer. The collected
- * records become one entry of the group, one at a time as in the product. When a majority has synced it, one future wakes all their
+ * The baseline of a group: one peer of Apache Ratis with a state machine that does nothing. Callers copy records into a buffer. The collected
+ * records become one entry of the group, one at a time as in Holdfast. When a majority has synced it, one future wakes all their
  * callers. Thread-safe.
  */
 final class BareRatis implements AutoCloseable {
@@ -62,7 +62,7 @@ final class BareRatis implements AutoCloseable {
         server.start();
     }
 
-    /** The product's settings where they affect the speed, otherwise the defaults of Ratis. */
+    /** Holdfast's settings where they affect the speed, otherwise the defaults of Ratis. */
     private static RaftProperties properties(RaftSettings settings) {
         RaftProperties properties = new RaftProperties();
         RaftServerConfigKeys.setStorageDir(properties, List.of(settings.directory().toFile()));

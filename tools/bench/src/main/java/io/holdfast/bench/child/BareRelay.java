@@ -11,7 +11,7 @@ import java.net.URI;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The floor of a coordinator: reads the request for a Saga, calls its actions one after the other, and answers. It has no state and no disk.
+ * The baseline of a coordinator: reads the request for a Saga, calls its actions one after the other, and answers. It has no state and no disk.
  * It reports its port to the parent process.
  */
 final class BareRelay {
@@ -26,7 +26,7 @@ final class BareRelay {
         try (SmallServer server = new SmallServer(Relay::new)) {
             parent.answer(server.address().getPort());
             // The child ends with its parent.
-            parent.next();
+            parent.awaitEnd();
         }
     }
 

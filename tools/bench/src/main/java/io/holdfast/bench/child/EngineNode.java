@@ -1,6 +1,7 @@
 package io.holdfast.bench.child;
 
 import io.holdfast.core.Command;
+import io.holdfast.core.Limits;
 import io.holdfast.core.Reply;
 import io.holdfast.engine.Clock;
 import io.holdfast.engine.Engine;
@@ -19,16 +20,21 @@ import io.holdfast.raft.RaftSettings;
 import io.holdfast.store.RocksStore;
 import io.holdfast.store.StoreOptions;
 import java.nio.file.Path;
-import java.util.concurrent.CompletableFuture;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 
 /** An engine as in the server, on real files, without network interfaces and participants. Thread-safe. */
 final class EngineNode implements AutoCloseable {
 
     private static final int LANES = 1_024;
+    /** Spare capacity for filling a directory and for the measurement. */
+    private static final int SPARE_TRANSACTIONS = 100_000;
     private static final long REPLY_SECONDS = 120;
 
     private final Engine engine;
@@ -36,13 +42,12 @@ final class EngineNode implements AutoCloseable {
 
     /**
      * @param directory will contain the directories {@code log} and {@code store}, like the data directory of a server
-     * @param seen      may wrap the store
      */
-    EngineNode(Path directory, EngineOptions options, UnaryOperator<Store> seen) throws StorageException {
+    EngineNode(Path directory, EngineOptions options) throws StorageException {
         this(new Engine(
                 new FileLog(NioDisk.open(directory.resolve("log")), FileLogOptions.DEFAULT,
                         RandomGenerator.getDefault(), FileLog.ASIDE),
-                seen.apply(store(directory)), EngineNode::noCall, Clock.SYSTEM, RandomGenerator.getDefault(), options,
+                store(directory), EngineNode::noCall, Clock.SYSTEM, RandomGenerator.getDefault(), options,
                 EngineNode::die));
     }
 
@@ -59,6 +64,13 @@ final class EngineNode implements AutoCloseable {
         return new EngineNode(new Engine(log, store(directory), EngineNode::noCall, Clock.SYSTEM,
                 RandomGenerator.getDefault(), EngineOptions.DEFAULT.withSnapshots(SnapshotOptions.IN_GROUP),
                 EngineNode::die));
+    }
+
+    /** The default options, with space for so many unfinished transactions. */
+    static EngineOptions optionsFor(int unfinished) {
+        Limits limits = Limits.DEFAULT;
+        return EngineOptions.DEFAULT.withLimits(new Limits(unfinished + SPARE_TRANSACTIONS, limits.maxLiveBytes(),
+                limits.maxBranches(), limits.maxFinished()));
     }
 
     private static Store store(Path directory) throws StorageException {
@@ -88,18 +100,6 @@ final class EngineNode implements AutoCloseable {
         expectDone(engine.submit(command).get(REPLY_SECONDS, TimeUnit.SECONDS));
     }
 
-    /** Submits without waiting. {@code whenDone} is called on a thread of the engine; a refusal ends the process. */
-    void submitAsync(Command command, Runnable whenDone) {
-        var unused = engine.submit(command).whenComplete((reply, failure) -> {
-            if (failure != null) {
-                die(failure);
-            } else if (!(reply instanceof Reply.Done)) {
-                die(new IllegalStateException("refused: " + reply));
-            }
-            whenDone.run();
-        });
-    }
-
     private static void expectDone(Reply reply) {
         if (!(reply instanceof Reply.Done)) {
             throw new IllegalStateException("refused: " + reply);
@@ -113,26 +113,20 @@ final class EngineNode implements AutoCloseable {
 
     /** Does the work for the numbers from {@code from} to {@code below} in parallel, and returns when all of it is done. */
     void forAll(int from, int below, Work work) throws Exception {
-        CompletableFuture<?>[] lanes = new CompletableFuture<?>[LANES];
-        for (int lane = 0; lane < LANES; lane++) {
-            int first = from + lane;
-            CompletableFuture<Void> done = new CompletableFuture<>();
-            lanes[lane] = done;
-            Thread.ofVirtual().start(() -> {
-                try {
-                    lane(first, below, work);
-                    done.complete(null);
-                } catch (Throwable failure) {
-                    done.completeExceptionally(failure);
-                }
-            });
-        }
-        CompletableFuture.allOf(lanes).get();
-    }
-
-    private static void lane(int first, int below, Work work) throws Exception {
-        for (int i = first; i < below; i += LANES) {
-            work.run(i);
+        try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            List<Future<?>> lanes = new ArrayList<>();
+            for (int lane = 0; lane < LANES; lane++) {
+                int first = from + lane;
+                lanes.add(threads.submit(() -> {
+                    for (int i = first; i < below; i += LANES) {
+                        work.run(i);
+                    }
+                    return null;
+                }));
+            }
+            for (Future<?> lane : lanes) {
+                lane.get();
+            }
         }
     }
 

@@ -1,14 +1,12 @@
 package io.holdfast.bench.child;
 
 import io.holdfast.bench.process.ParentLink;
-import io.holdfast.core.Limits;
 import io.holdfast.engine.EngineOptions;
 import io.holdfast.engine.Retention;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
-import java.util.function.UnaryOperator;
 import javax.management.ObjectName;
 
 /** Measures the heap of the engine for unfinished transactions whose payloads are in a snapshot: the live set after a full collection. */
@@ -17,33 +15,29 @@ public final class LiveSet {
     private static final int COLLECTIONS = 3;
     private static final int SHOWN_CLASSES = 12;
     private static final int HISTOGRAM_HEAD_LINES = 2;
-    private static final int ROOM = 100_000;
 
     private LiveSet() {
     }
 
     /** Size of the live set with half and with all of the transactions. */
-    public record Told(long halfBytes, long allBytes) {}
+    public record Result(long halfBytes, long allBytes) {}
 
     /** @param arguments directory, transactions */
     static void run(ParentLink parent, List<String> arguments) throws Exception {
         int transactions = Integer.parseInt(arguments.get(1));
-        Limits limits = Limits.DEFAULT;
-        EngineOptions options = EngineOptions.DEFAULT
-                .withLimits(new Limits(transactions + ROOM, limits.maxLiveBytes(), limits.maxBranches(),
-                        limits.maxFinished()))
+        EngineOptions options = EngineNode.optionsFor(transactions)
                 .withSnapshots(
                         new EngineOptions.SnapshotOptions(Snapshots.SNAPSHOT_BYTES, Long.MAX_VALUE,
                                 EngineOptions.SnapshotOptions.DEFAULT.snapshotTransactions(),
                                 EngineOptions.SnapshotOptions.DEFAULT.maxBacklog(), Retention.DEFAULT, 0));
-        try (EngineNode node = new EngineNode(Path.of(arguments.getFirst()), options, UnaryOperator.identity())) {
+        try (EngineNode node = new EngineNode(Path.of(arguments.getFirst()), options)) {
             int half = transactions / 2;
             long halfBytes = with(parent, node, 0, half);
             long allBytes = with(parent, node, half, transactions);
             parent.say("histogram of the whole process:");
             histogram().lines().skip(HISTOGRAM_HEAD_LINES).limit(SHOWN_CLASSES).forEach(parent::say);
-            parent.answer(new Told(halfBytes, allBytes));
-            parent.next();
+            parent.answer(new Result(halfBytes, allBytes));
+            parent.awaitEnd();
         }
     }
 

@@ -11,7 +11,6 @@ import io.holdfast.core.SagaOrder;
 import io.holdfast.engine.EngineOptions;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.function.UnaryOperator;
 
 /** Fills a data directory with finished orders, each with a business key and a label. A few have an audit line. */
 final class OrderHistory {
@@ -29,8 +28,7 @@ final class OrderHistory {
         List<BranchSpec> branches = List.of(
                 new BranchSpec("01", "", "http://stock.shop.internal:8080/cancel", Payload.EMPTY),
                 new BranchSpec("02", "", "http://payment.shop.internal:8080/cancel", Payload.EMPTY));
-        try (EngineNode node = new EngineNode(Path.of(arguments.getFirst()), EngineOptions.DEFAULT,
-                UnaryOperator.identity())) {
+        try (EngineNode node = new EngineNode(Path.of(arguments.getFirst()), EngineOptions.DEFAULT)) {
             node.forAll(0, count, i -> {
                 String gid = node.newGid();
                 Attributes attributes = new Attributes("native", "", "order-" + i, "", List.of(), false)

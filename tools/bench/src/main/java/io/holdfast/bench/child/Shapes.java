@@ -25,13 +25,9 @@ public final class Shapes {
     }
 
     /** A transaction without calls and payload. */
-    static Command empty(String gid, long deadlineMillis) {
-        return begin(gid, deadlineMillis, List.of(new BranchSpec("01", "", "", Payload.EMPTY),
-                new BranchSpec("02", "", "", Payload.EMPTY)));
-    }
-
     static Command empty(String gid) {
-        return empty(gid, SOON_MILLIS);
+        return begin(gid, SOON_MILLIS, List.of(new BranchSpec("01", "", "", Payload.EMPTY),
+                new BranchSpec("02", "", "", Payload.EMPTY)));
     }
 
     /** A realistic transaction: URLs, 200 bytes of payload per branch, and a distant deadline. */
@@ -56,10 +52,6 @@ public final class Shapes {
 
     static Command confirm(String gid) {
         return new Command.Decide(gid, Decision.CONFIRM, "", List.of());
-    }
-
-    static Command cancel(String gid) {
-        return new Command.Decide(gid, Decision.CANCEL, "measured", List.of());
     }
 
     /** Mean size in the log of the two commands of an empty transaction. */

@@ -1,12 +1,7 @@
 package io.holdfast.bench.child;
 
-import io.holdfast.api.Branch;
-import io.holdfast.api.Cancel;
-import io.holdfast.api.Confirm;
-import io.holdfast.api.Try;
 import io.holdfast.bench.process.ParentLink;
 import io.holdfast.client.Holdfast;
-import io.holdfast.fence.Fence;
 import java.util.List;
 import java.util.Map;
 
@@ -14,32 +9,6 @@ import java.util.Map;
 public final class SlowService {
     public static final List<String> BRANCHES = List.of("stock", "money");
     public static final int CALL_MILLIS = 20;
-
-    /** The first branch. */
-    @Branch("stock")
-    public interface Stock {
-        @Try
-        void reserve(String item);
-
-        @Confirm
-        void sell(String item);
-
-        @Cancel
-        void release(String item);
-    }
-
-    /** The second branch. */
-    @Branch("money")
-    public interface Money {
-        @Try
-        void charge(int amount);
-
-        @Confirm
-        void take(int amount);
-
-        @Cancel
-        void giveBack(int amount);
-    }
 
     private SlowService() {
     }
@@ -50,55 +19,12 @@ public final class SlowService {
         try (Holdfast holdfast = Holdfast.connect(Map.of("holdfast.name", branch, "holdfast.server", arguments.get(1),
                 "holdfast.slots", arguments.get(2)))) {
             if (branch.equals(BRANCHES.getFirst())) {
-                holdfast.register(Stock.class, new SlowStock(), Fence.none());
+                IdleBranches.registerStock(holdfast, CALL_MILLIS);
             } else {
-                holdfast.register(Money.class, new SlowMoney(), Fence.none());
+                IdleBranches.registerMoney(holdfast, CALL_MILLIS);
             }
             parent.answer(branch);
-            parent.next();
-        }
-    }
-
-    private static void work() {
-        try {
-            Thread.sleep(CALL_MILLIS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IllegalStateException("the call was interrupted", e);
-        }
-    }
-
-    private record SlowStock() implements Stock {
-        @Override
-        public void reserve(String item) {
-            work();
-        }
-
-        @Override
-        public void sell(String item) {
-            work();
-        }
-
-        @Override
-        public void release(String item) {
-            work();
-        }
-    }
-
-    private record SlowMoney() implements Money {
-        @Override
-        public void charge(int amount) {
-            work();
-        }
-
-        @Override
-        public void take(int amount) {
-            work();
-        }
-
-        @Override
-        public void giveBack(int amount) {
-            work();
+            parent.awaitEnd();
         }
     }
 }

@@ -1,4 +1,4 @@
-/** Parts of benchmarks with their own JVM: floors, engines, participants. */
+/** Parts of benchmarks with their own JVM: baselineRounds, engines, participants. */
 @NullMarked
 package io.holdfast.bench.child;
 

@@ -94,7 +94,8 @@ public final class Callers {
                 all.getValueAtPercentile(99.9), cpuNanos / 1_000.0 / Math.max(1, calls));
     }
 
-    static void parkUntil(long nanoTime) {
+    /** Parks until a moment of {@link System#nanoTime}. */
+    public static void parkUntil(long nanoTime) {
         for (long left = nanoTime - System.nanoTime(); left > 0; left = nanoTime - System.nanoTime()) {
             LockSupport.parkNanos(left);
         }

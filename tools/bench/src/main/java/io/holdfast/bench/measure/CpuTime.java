@@ -1,6 +1,7 @@
 package io.holdfast.bench.measure;
 
 import com.sun.management.OperatingSystemMXBean;
+import io.holdfast.components.ChildProcess;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 
@@ -14,8 +15,9 @@ public interface CpuTime {
         return ((OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean())::getProcessCpuTime;
     }
 
-    /** The sum of this and another one. */
-    default CpuTime and(CpuTime other) {
-        return () -> nanos() + other.nanos();
+    /** The sum of this process and a child. */
+    static CpuTime with(ChildProcess child) {
+        CpuTime own = ofThisProcess();
+        return () -> own.nanos() + child.cpuNanos();
     }
 }

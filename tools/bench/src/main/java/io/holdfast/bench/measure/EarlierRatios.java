@@ -16,7 +16,7 @@ public final class EarlierRatios {
 
     private static final Pattern ROW = Pattern
             .compile("^\\| `([^`]+)` \\|[^|]*\\|[^|]*\\| *([0-9]+\\.[0-9]+) *\\|", Pattern.MULTILINE);
-    /** More than two runs of the same version differ. */
+    /** The ratios of one version on one machine rarely differ by more than a fifth. */
     private static final double LEAST_PART = 0.8;
 
     private final Map<String, Double> byName = new HashMap<>();
@@ -42,10 +42,11 @@ public final class EarlierRatios {
         List<String> worse = new ArrayList<>();
         for (BenchResult result : results) {
             Double before = byName.get(result.name());
-            if (before == null) {
+            // A single sample can differ by a factor of two on a shared machine. So can a tail latency, which has no such entry.
+            if (before == null || !result.details().containsKey("turns")) {
                 continue;
             }
-            double part = result.product().unit().equals("/s") ? result.ratio() / before : before / result.ratio();
+            double part = result.holdfast().unit().equals("/s") ? result.ratio() / before : before / result.ratio();
             if (part < LEAST_PART) {
                 worse.add(String.format(Locale.ROOT, "%s has a ratio of %.2f, previously %.2f", result.name(),
                         result.ratio(), before));

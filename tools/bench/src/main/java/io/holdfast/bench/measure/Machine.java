@@ -2,7 +2,6 @@ package io.holdfast.bench.measure;
 
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -40,12 +39,5 @@ public record Machine(int processors, long memoryBytes, String fileSystem, Strin
     /** Runnable tasks of the whole machine, averaged over a minute; negative if unknown. */
     public static double load() {
         return ManagementFactory.getOperatingSystemMXBean().getSystemLoadAverage();
-    }
-
-    /** The resident set of a process, in bytes. */
-    public static long residentBytes(long pid) throws IOException {
-        return Files.readAllLines(Path.of("/proc", Long.toString(pid), "status"), StandardCharsets.UTF_8).stream()
-                .filter(line -> line.startsWith("VmRSS:"))
-                .mapToLong(line -> Long.parseLong(line.replaceAll("[^0-9]", "")) * 1_024).findFirst().orElse(0);
     }
 }

@@ -1,7 +1,7 @@
 package io.holdfast.bench.measure;
 
 /**
- * The result of one turn of a closed loop.
+ * The result of one round of a closed loop.
  *
  * @param opsPerSecond   calls
  * @param p50Micros      of one call

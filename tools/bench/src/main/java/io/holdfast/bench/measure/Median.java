@@ -4,7 +4,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.function.ToDoubleFunction;
 
-/** The median, which a single disturbed turn does not change. */
+/** The median, which a single disturbed round does not change. */
 public final class Median {
 
     private Median() {

@@ -26,6 +26,13 @@ public record ProcessUsage(long cpuNanos, long diskBytes, long sentBytes, long r
     private static final Pattern WRITTEN = Pattern.compile("(?m)^write_bytes: (\\d+)");
     private static final Pattern SENT = Pattern.compile("bytes_acked:(\\d+)");
     private static final Pattern RECEIVED = Pattern.compile("bytes_received:(\\d+)");
+    private static final Pattern RESIDENT_KIBIBYTES = Pattern.compile("VmRSS:\\s*(\\d+)");
+    private static final Pattern PEAK_RESIDENT_KIBIBYTES = Pattern.compile("VmHWM:\\s*(\\d+)");
+    /** Linux reports CPU time in hundredths of a second, whatever the kernel's own tick rate. */
+    private static final long TICK_NANOS = 10_000_000;
+    /** Positions in a {@code stat} file after the name: user and system time, then both for exited children. */
+    private static final int FIRST_TIME_FIELD = 11;
+    private static final int TIME_FIELDS = 4;
     private static final Pattern RUN_TIME = Pattern.compile("^(\\d+)");
 
     /** @param name shortened by Linux to 15 characters */
@@ -37,7 +44,7 @@ public record ProcessUsage(long cpuNanos, long diskBytes, long sentBytes, long r
         Map<String, ProcessUsage> usage = new LinkedHashMap<>();
         for (Map.Entry<String, Long> process : pids.entrySet()) {
             long pid = process.getValue();
-            Path proc = Path.of("/proc", Long.toString(pid));
+            Path proc = directory(pid);
             String own = sockets.lines().filter(line -> line.contains("pid=" + pid + ","))
                     .collect(Collectors.joining("\n"));
             Duration cpu = ProcessHandle.of(pid).flatMap(handle -> handle.info().totalCpuDuration())
@@ -47,6 +54,37 @@ public record ProcessUsage(long cpuNanos, long diskBytes, long sentBytes, long r
                             sum(SENT, own), sum(RECEIVED, own), threads(proc)));
         }
         return usage;
+    }
+
+    public static long residentBytes(long pid) throws IOException {
+        return sum(RESIDENT_KIBIBYTES, Files.readString(directory(pid).resolve("status"))) << 10;
+    }
+
+    /** The largest resident set since the process started. */
+    public static double peakResidentMebibytes(long pid) throws IOException {
+        return sum(PEAK_RESIDENT_KIBIBYTES, Files.readString(directory(pid).resolve("status"))) / 1024.0;
+    }
+
+    /** CPU time of the JIT compiler threads that a JVM has now. It falls when the JVM ends an idle one. */
+    public static long compilerNanos(long pid) throws IOException {
+        return compilerNanos(threads(directory(pid)));
+    }
+
+    /** CPU time of a process and its descendants, including those that have exited. */
+    public static long treeCpuNanos(ProcessHandle root) {
+        return Stream.concat(Stream.of(root), root.descendants()).mapToLong(process -> {
+            try {
+                String stat = Files.readString(directory(process.pid()).resolve("stat"));
+                return Stream.of(stat.substring(stat.lastIndexOf(')') + 2).split(" ")).skip(FIRST_TIME_FIELD)
+                        .limit(TIME_FIELDS).mapToLong(Long::parseLong).sum() * TICK_NANOS;
+            } catch (IOException e) {
+                return 0; // it has exited since it was listed
+            }
+        }).sum();
+    }
+
+    private static Path directory(long pid) {
+        return Path.of("/proc", Long.toString(pid));
     }
 
     /** Linux counts traffic by socket, not by process. */
@@ -96,6 +134,10 @@ public record ProcessUsage(long cpuNanos, long diskBytes, long sentBytes, long r
 
     /** The time of the JIT compilers, which does not grow with the load. */
     public long compilerNanos() {
+        return compilerNanos(threads);
+    }
+
+    private static long compilerNanos(Map<String, ThreadTime> threads) {
         return threads.values().stream().filter(ProcessUsage::isCompiler).mapToLong(ThreadTime::cpuNanos).sum();
     }
 

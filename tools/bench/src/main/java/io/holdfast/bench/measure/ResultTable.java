@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
 public final class ResultTable {
 
     private static final ObjectMapper JSON = new ObjectMapper();
-    private static final String ROW = "%-20s %14s %14s %7s   %-24s %s%n";
+    private static final String ROW = "%-20s %14s %14s %7s%n";
 
     private ResultTable() {
     }
@@ -23,14 +23,12 @@ public final class ResultTable {
     /** Prints each row with its meaning and its conditions. */
     public static void print(List<BenchResult> results, PrintWriter out) {
         out.println();
-        out.printf(Locale.ROOT, ROW, "", "baseline", "holdfast", "ratio", "goal", "");
+        out.printf(Locale.ROOT, ROW, "", "baseline", "holdfast", "ratio");
         for (BenchResult result : results) {
-            Goal goal = result.goal();
-            out.printf(Locale.ROOT, ROW, result.name(), result.floor().shown(), result.product().shown(),
-                    String.format(Locale.ROOT, "%.2f", result.ratio()), goal == null ? "-" : goal.text(),
-                    goal == null ? "" : goal.reached() ? "reached" : "NOT reached");
-            out.println("    baseline  " + result.floor().what());
-            out.println("    holdfast  " + result.product().what());
+            out.printf(Locale.ROOT, ROW, result.name(), result.baseline().shown(), result.holdfast().shown(),
+                    String.format(Locale.ROOT, "%.2f", result.ratio()));
+            out.println("    baseline  " + result.baseline().what());
+            out.println("    holdfast  " + result.holdfast().what());
             if (!result.details().isEmpty()) {
                 out.println("    " + result.details().entrySet().stream().map(ResultTable::shown)
                         .collect(Collectors.joining(", ")));
@@ -72,7 +70,7 @@ public final class ResultTable {
             Conditions under = result.conditions();
             text.append(String.format(Locale.ROOT,
                     "| `%s` | %s | %s | %.2f | %s | %s | %s | %.0f / %.0f | %.1f to %.1f |%n", result.name(),
-                    result.floor().shown(), result.product().shown(), result.ratio(),
+                    result.baseline().shown(), result.holdfast().shown(), result.ratio(),
                     cell(result, "p50_us"),
                     cell(result, "p99_us"), cell(result, "cpu_us"), under.sync().p50Micros(), under.sync().p99Micros(),
                     under.loadStart(), under.loadEnd()));

@@ -1,4 +1,4 @@
-/** Shared parts of the benchmarks: closed loops, turns, conditions of the machine, rows of the table. */
+/** Shared parts of the benchmarks: closed loops, rounds, conditions of the machine, rows of the table. */
 @NullMarked
 package io.holdfast.bench.measure;
 

@@ -1,7 +1,7 @@
 package io.holdfast.bench.orders;
 
-import io.holdfast.bench.process.ProcessUsage;
-import io.holdfast.bench.process.ServerJvm;
+import io.holdfast.bench.measure.ProcessUsage;
+import io.holdfast.components.HoldfastServer;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
  *
  * @param applications the first one runs the callers
  */
-public record Deployment(Role role, OrderDatabase database, ServerJvm server, List<OrderJvm> applications) {
+public record Deployment(Role role, OrderDatabase database, HoldfastServer server, List<OrderJvm> applications) {
     /** Allows for Confirms that are being retried. */
     private static final Duration BALANCE_LIMIT = Duration.ofSeconds(30);
 
@@ -50,7 +50,7 @@ public record Deployment(Role role, OrderDatabase database, ServerJvm server, Li
     private Sample sample(Side side) throws IOException, SQLException {
         boolean isBaseline = side == Side.BASELINE;
         List<OrderJvm> used = isBaseline ? List.of(caller()) : applications;
-        long serverNanos = isBaseline ? 0 : server.cpuNanos();
+        long serverNanos = isBaseline ? 0 : server.process().cpuNanos();
         long applicationNanos = 0;
         for (OrderJvm application : used) {
             applicationNanos += application.process().cpuNanos();
@@ -58,7 +58,7 @@ public record Deployment(Role role, OrderDatabase database, ServerJvm server, Li
         long atNanos = System.nanoTime();
         long confirmed = database.confirmed();
         long databaseNanos = database.cpuNanos();
-        long compilerNanos = isBaseline ? 0 : ProcessUsage.compilerNanos(server.pid());
+        long compilerNanos = isBaseline ? 0 : ProcessUsage.compilerNanos(server.process().pid());
         for (OrderJvm application : used) {
             compilerNanos += ProcessUsage.compilerNanos(application.process().pid());
         }

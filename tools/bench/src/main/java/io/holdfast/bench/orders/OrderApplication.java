@@ -20,10 +20,10 @@ public final class OrderApplication {
     /** The first request opens a shop, further ones run rounds, and an empty one closes it. */
     public static void serve(ParentLink parent) throws IOException, InterruptedException {
         while (true) {
-            List<String> open = parent.next();
+            List<String> open = next(parent);
             try (Shop shop = new Shop(Role.valueOf(open.get(0)), open.get(1), number(open, 2), number(open, 3))) {
                 parent.answer(shop.port());
-                for (List<String> round = parent.next(); !round.isEmpty(); round = parent.next()) {
+                for (List<String> round = next(parent); !round.isEmpty(); round = next(parent)) {
                     parent.answer("started");
                     parent.answer(run(shop, Side.valueOf(round.get(0)), number(round, 1),
                             new Callers.Plan(number(round, 2), number(round, 3), number(round, 4))));
@@ -31,6 +31,10 @@ public final class OrderApplication {
             }
             parent.answer("closed");
         }
+    }
+
+    private static List<String> next(ParentLink parent) throws IOException, InterruptedException {
+        return List.of(parent.next(String[].class));
     }
 
     private static Placed run(Shop shop, Side side, int items, Callers.Plan plan)

@@ -1,17 +1,18 @@
 package io.holdfast.bench.orders;
 
-import io.holdfast.bench.process.DatabaseSite;
-import io.holdfast.bench.process.Workplace;
+import io.holdfast.bench.measure.ProcessUsage;
 import io.holdfast.components.MariaDbServer;
 import io.holdfast.components.MissingProgramException;
 import io.holdfast.components.PostgresServer;
+import io.holdfast.components.Sql;
+import io.holdfast.components.WorkDirectory;
 import io.holdfast.fence.Dialect;
 import io.holdfast.fence.JdbcFence;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
@@ -22,57 +23,47 @@ import java.util.List;
 public final class OrderDatabase implements AutoCloseable {
     private static final long POLL_MILLIS = 50;
 
-    private final DatabaseSite site;
+    private final ProcessHandle server;
     private final String url;
     private final Connection connection;
     private long placed;
 
-    private OrderDatabase(DatabaseSite site, String url) throws SQLException {
-        this.site = site;
+    private OrderDatabase(String url, Path pidFile) throws SQLException, IOException {
+        this.server = ProcessHandle.of(Long.parseLong(Files.readAllLines(pidFile).getFirst())).orElseThrow();
         this.url = url;
         this.connection = DriverManager.getConnection(url);
     }
 
-    /** If the start fails, the workplace ends the server. */
-    public static OrderDatabase postgres(Workplace workplace)
+    /** The server ends with the directory. */
+    public static OrderDatabase postgres(WorkDirectory site)
             throws MissingProgramException, IOException, InterruptedException, SQLException {
-        DatabaseSite site = new DatabaseSite(workplace);
         // With mmap, a killed server leaves no files outside its directory.
-        OrderDatabase database = new OrderDatabase(site, PostgresServer
-                .startAttached(site, "--shared_buffers=512MB", "--dynamic_shared_memory_type=mmap").url("postgres"));
+        OrderDatabase database = new OrderDatabase( PostgresServer
+                .startAttached(site, "--shared_buffers=512MB", "--dynamic_shared_memory_type=mmap").url("postgres"),
+                site.resolve(PostgresServer.DATA).resolve("postmaster.pid"));
         database.require("show fsync", "on");
         database.require("show synchronous_commit", "on");
-        database.requireOnMeasuredDisk("show data_directory");
         database.createTables(Dialect.POSTGRESQL);
         return database;
     }
 
-    /** If the start fails, the workplace ends the server. */
-    public static OrderDatabase mariaDb(Workplace workplace)
+    /** The server ends with the directory. */
+    public static OrderDatabase mariaDb(WorkDirectory site)
             throws MissingProgramException, IOException, InterruptedException, SQLException {
-        DatabaseSite site = new DatabaseSite(workplace);
         // The socket is relative to the data directory, because its path is limited to 107 bytes.
-        OrderDatabase database = new OrderDatabase(site, MariaDbServer.start(site, "--innodb-buffer-pool-size=512M",
-                "--innodb-log-file-size=96M", "--socket=mariadb.socket").url("orders"));
+        OrderDatabase database = new OrderDatabase( MariaDbServer.start(site, "--innodb-buffer-pool-size=512M",
+                "--innodb-log-file-size=96M", "--socket=mariadb.socket").url("orders"),
+                site.resolve("mariadb.pid"));
         database.require("select @@innodb_flush_log_at_trx_commit", "1");
-        database.requireOnMeasuredDisk("select @@datadir");
         database.createTables(Dialect.MARIADB);
         return database;
     }
 
     private void require(String sql, String expected) throws SQLException {
-        String actual = query(sql);
+        String actual = Sql.text(connection, sql);
         if (!actual.equals(expected)) {
             throw new IllegalStateException(
                     "commits are not durable: '" + sql + "' returned " + actual + ", required: " + expected);
-        }
-    }
-
-    private void requireOnMeasuredDisk(String sql) throws SQLException, IOException {
-        Path data = Path.of(query(sql)).toRealPath();
-        if (!data.startsWith(site.directory())) {
-            throw new IllegalStateException(
-                    "the database stores its data in " + data + ", required: " + site.directory());
         }
     }
 
@@ -98,12 +89,12 @@ public final class OrderDatabase implements AutoCloseable {
     }
 
     long cpuNanos() {
-        return site.cpuNanos();
+        return ProcessUsage.treeCpuNanos(server);
     }
 
     /** The number of committed Confirms in the table that has fewer. */
     long confirmed() throws SQLException {
-        return Long.parseLong(query("select least((select sum(used) from stock), (select sum(used) from money))"));
+        return Sql.number(connection, "select least((select sum(used) from stock), (select sum(used) from money))");
     }
 
     /**
@@ -132,22 +123,12 @@ public final class OrderDatabase implements AutoCloseable {
     private record Totals(long used, long unbalancedRows) {}
 
     private Totals totals(Table table) throws SQLException {
-        return new Totals(Long.parseLong(query("select sum(used) from " + table.sqlName())), Long.parseLong(
-                query("select count(*) from " + table.sqlName() + " where held <> 0 or free + used <> "
-                        + Table.UNITS_PER_ROW)));
-    }
-
-    private String query(String sql) throws SQLException {
-        try (Statement statement = connection.createStatement(); ResultSet result = statement.executeQuery(sql)) {
-            result.next();
-            return result.getString(1);
-        }
+        return new Totals(Sql.number(connection, "select sum(used) from " + table.sqlName()), Sql.number(connection, "select count(*) from " + table.sqlName() + " where held <> 0 or free + used <> "
+                        + Table.UNITS_PER_ROW));
     }
 
     @Override
     public void close() throws SQLException {
-        try (site) {
-            connection.close();
-        }
+        connection.close();
     }
 }

@@ -1,7 +1,8 @@
 package io.holdfast.bench.orders;
 
 import io.holdfast.bench.process.ChildJvm;
-import io.holdfast.bench.process.ServerJvm;
+import io.holdfast.components.ChildProcess;
+import io.holdfast.components.HoldfastServer;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -20,7 +21,7 @@ public final class OrderJvm implements AutoCloseable {
     }
 
     /** Replaces the client and the pool. This application implements the branches itself. */
-    public Deployment connect(Role role, OrderDatabase database, ServerJvm server)
+    public Deployment connect(Role role, OrderDatabase database, HoldfastServer server)
             throws IOException, InterruptedException {
         open(role, database, server, 0);
         return new Deployment(role, database, server, List.of(this));
@@ -32,32 +33,31 @@ public final class OrderJvm implements AutoCloseable {
         return new Deployment(role, service.database(), service.server(), List.of(this, service.caller()));
     }
 
-    private void open(Role role, OrderDatabase database, ServerJvm server, int servicePort)
+    private void open(Role role, OrderDatabase database, HoldfastServer server, int servicePort)
             throws IOException, InterruptedException {
         disconnect();
-        port = child.ask(request(role, database.url(), server.address().getPort(), servicePort), RESPONSE_LIMIT)
-                .asInt();
+        port = child.ask(request(role, database.url(), server.port(), servicePort), RESPONSE_LIMIT, Integer.class);
         isConnected = true;
     }
 
     /** Closes the client and the pool, so that this application receives no more Confirms. */
     public void disconnect() throws IOException, InterruptedException {
         if (isConnected) {
-            child.ask(List.of(), RESPONSE_LIMIT);
+            child.ask(List.of(), RESPONSE_LIMIT, String.class);
             isConnected = false;
         }
     }
 
     void startRound(Side side, OrderLoad load, int leadMillis, int millis) throws IOException, InterruptedException {
-        child.ask(request(side, load.items(), load.callers(), leadMillis, millis), RESPONSE_LIMIT);
+        child.ask(request(side, load.items(), load.callers(), leadMillis, millis), RESPONSE_LIMIT, String.class);
     }
 
     OrderApplication.Placed awaitRound() throws IOException, InterruptedException {
-        return child.answer(RESPONSE_LIMIT, OrderApplication.Placed.class);
+        return child.await(RESPONSE_LIMIT, OrderApplication.Placed.class);
     }
 
-    ChildJvm process() {
-        return child;
+    ChildProcess process() {
+        return child.process();
     }
 
     private static List<String> request(Object... values) {

@@ -4,9 +4,9 @@ import io.holdfast.bench.measure.BenchResult;
 import io.holdfast.bench.measure.Conditions;
 import io.holdfast.bench.measure.Figure;
 import io.holdfast.bench.measure.Median;
-import io.holdfast.bench.measure.Turns;
+import io.holdfast.bench.measure.Rounds;
 import io.holdfast.bench.process.Progress;
-import io.holdfast.bench.process.Workplace;
+import io.holdfast.components.WorkDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -37,7 +37,7 @@ public final class OrderRounds {
     private final Path disk;
     private final int seconds;
     private final Progress progress;
-    private final Map<Baseline, WarmUp> baselines = new HashMap<>();
+    private final Map<Baseline, WarmUp> baselineWarmUps = new HashMap<>();
     private long warmUpBudgetMillis;
 
     /** The baseline runs the same code in all rows with this JVM and database driver, so it is warmed up once. */
@@ -45,8 +45,8 @@ public final class OrderRounds {
 
     private record WarmUp(long millis, boolean isPlateau) {}
 
-    public OrderRounds(Workplace workplace, int seconds, Progress progress) {
-        this.disk = workplace.path();
+    public OrderRounds(WorkDirectory directory, int seconds, Progress progress) {
+        this.disk = directory.directory();
         this.seconds = seconds;
         this.progress = progress;
         this.warmUpBudgetMillis = seconds * 1_000L * WARM_UP_FACTOR;
@@ -62,8 +62,8 @@ public final class OrderRounds {
     /** Compares an {@link #early} round with Holdfast's rate in a row that was measured after the warm-up. */
     public static BenchResult earlyRow(String name, String what, Round early, BenchResult warm) {
         return withCpu(BenchResult
-                .ofFigures(name, new Figure(warm.product().value(), "/s", "a warm server and a warm client"),
-                        new Figure(early.perSecond(), "/s", "seconds 5 to 10 of " + what), null, warm.conditions())
+                .ofFigures(name, new Figure(warm.holdfast().value(), "/s", "a warm server and a warm client"),
+                        new Figure(early.perSecond(), "/s", "seconds 5 to 10 of " + what), warm.conditions())
                 .with("cpu_us", early.measured().cpuMicrosPerOp()), List.of(early));
     }
 
@@ -74,10 +74,10 @@ public final class OrderRounds {
         WarmUp warmUp = warmUp(name, deployment, Side.HOLDFAST, load, Math.max(reserveMillis, warmUpBudgetMillis));
         warmUpBudgetMillis -= warmUp.millis();
         Baseline code = new Baseline(deployment.caller(), deployment.database());
-        WarmUp baselineWarmUp = baselines.get(code);
+        WarmUp baselineWarmUp = baselineWarmUps.get(code);
         if (baselineWarmUp == null || !baselineWarmUp.isPlateau()) {
             baselineWarmUp = warmUp(name, deployment, Side.BASELINE, OrderLoad.SPREAD, 2 * reserveMillis);
-            baselines.put(code, baselineWarmUp);
+            baselineWarmUps.put(code, baselineWarmUp);
         }
         Conditions conditions = Conditions.begin(disk);
         List<Round> baseline = new ArrayList<>();
@@ -91,16 +91,16 @@ public final class OrderRounds {
                     baseline.getLast().perSecond(), holdfast.getLast().perSecond()));
         }
         if (!isCompiled(baseline)) {
-            baselines.remove(code);
+            baselineWarmUps.remove(code);
         }
-        Turns turns = Turns.of(baseline.stream().map(Round::measured).toList(),
+        Rounds rounds = Rounds.of(baseline.stream().map(Round::measured).toList(),
                 holdfast.stream().map(Round::measured).toList());
         String workload = String.format(Locale.ROOT, "orders on %s, %s, callers: %d, items: %,d",
                 deployment.database().product(),
                 deployment.role().description(), load.callers(), load.items());
         BenchResult row = withCpu(
-                BenchResult.ofTurns(name, "the same four statements as four commits, without coordinator and fence",
-                        workload, turns, null, conditions.ended()),
+                BenchResult.ofRounds(name, "the same four statements as four commits, without coordinator and fence",
+                        workload, rounds, conditions.ended()),
                 holdfast)
                 .with("floor_application_cpu_us", Median.of(baseline, Round::applicationMicros))
                 .with("floor_database_cpu_us", Median.of(baseline, Round::databaseMicros))
@@ -115,8 +115,8 @@ public final class OrderRounds {
                 .mapToObj(
                         round -> holdfast.get(round).callers().p50Micros() / baseline.get(round).callers().p50Micros())
                 .toList());
-        return new BenchResult(name, new Figure(turns.floor().p50Micros(), "us", "p50 of " + row.floor().what()),
-                new Figure(turns.product().p50Micros(), "us", "p50 of " + workload), ratio, row.details(), null,
+        return new BenchResult(name, new Figure(rounds.baseline().p50Micros(), "us", "p50 of " + row.baseline().what()),
+                new Figure(rounds.holdfast().p50Micros(), "us", "p50 of " + workload), ratio, row.details(),
                 row.conditions());
     }
 

@@ -5,23 +5,18 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
-import java.util.List;
 import java.util.concurrent.LinkedBlockingQueue;
 
-/**
- * The child's end of the connection between a {@link ChildJvm} and its parent. The child ends when the parent has ended, for any reason.
- */
+/** The child's end of the connection to a {@link ChildJvm}. The child ends when its parent has ended, for any reason. */
 public final class ParentLink {
 
-    static final String SAID = "#say ";
-    static final String ANSWERED = "#answer ";
+    static final String RESPONSE = "#response ";
     private static final int ORPHANED = 1;
 
     private final LinkedBlockingQueue<String> requests = new LinkedBlockingQueue<>();
-    private final PrintStream out;
+    private final PrintStream out = new PrintStream(System.out, true, StandardCharsets.UTF_8);
 
     private ParentLink() {
-        out = new PrintStream(System.out, true, StandardCharsets.UTF_8);
     }
 
     /** Takes control of standard input and output. */
@@ -32,28 +27,30 @@ public final class ParentLink {
     }
 
     private void listen() {
-        try (BufferedReader lines = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8))) {
-            for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-                requests.add(line);
-            }
-        } catch (IOException e) {
-            // Treated like the end of the input.
+        try {
+            new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8)).lines().forEach(requests::add);
+        } finally {
+            Runtime.getRuntime().halt(ORPHANED);
         }
-        Runtime.getRuntime().halt(ORPHANED);
     }
 
     /** Waits for the next request. */
-    public List<String> next() throws InterruptedException, IOException {
-        return ChildJvm.parse(requests.take());
+    public <T> T next(Class<T> type) throws InterruptedException, IOException {
+        return ChildJvm.JSON.readValue(requests.take(), type);
     }
 
-    /** Answers a request, or reports a result without one. */
-    public void answer(Object answer) throws IOException {
-        out.println(ANSWERED + ChildJvm.JSON.writeValueAsString(answer));
+    /** Blocks until this process is ended. */
+    public void awaitEnd() throws InterruptedException {
+        Thread.sleep(Long.MAX_VALUE);
+    }
+
+    /** Responds to a request, or reports a result without one. */
+    public void answer(Object response) throws IOException {
+        out.println(RESPONSE + ChildJvm.JSON.writeValueAsString(response));
     }
 
     /** Sends a progress message. */
     public void say(String line) {
-        out.println(SAID + line);
+        out.println(line);
     }
 }

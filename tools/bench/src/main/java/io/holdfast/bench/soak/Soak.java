@@ -1,10 +1,12 @@
 package io.holdfast.bench.soak;
 
+import io.holdfast.bench.measure.Callers;
+import io.holdfast.bench.process.Jvms;
 import io.holdfast.bench.process.Progress;
-import io.holdfast.bench.process.ServerJvm;
-import io.holdfast.bench.process.Workplace;
 import io.holdfast.bench.wire.DtmWire;
 import io.holdfast.bench.wire.FirstDecision;
+import io.holdfast.components.HoldfastServer;
+import io.holdfast.components.WorkDirectory;
 import java.io.BufferedWriter;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -12,53 +14,54 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 
-/** One soak test: starts a server in its own JVM, applies load, takes samples, kills the server, and judges the result. */
+/** One soak test: starts a server in its own JVM, applies load, takes samples, kills the server, and checks the result. */
 final class Soak {
 
+    private static final String SERVER = "server";
+
     private final SoakPlan plan;
-    private final Workplace workplace;
+    private final WorkDirectory files;
     private final String serverMain;
     private final Progress progress;
 
-    Soak(SoakPlan plan, Workplace workplace, String serverMain, Progress progress) {
+    Soak(SoakPlan plan, WorkDirectory files, String serverMain, Progress progress) {
         this.plan = plan;
-        this.workplace = workplace;
+        this.files = files;
         this.serverMain = serverMain;
         this.progress = progress;
     }
 
     /** @param csv receives a line for each sample immediately */
     SoakVerdict run(Path csv) throws Exception {
-        Path data = workplace.newDirectory("soak");
-        List<String> config = List.of("retention:", "  confirmedMillis: " + plan.retentionMillis(),
+        Path data = HoldfastServer.dataDirectory(files, SERVER);
+        HoldfastServer.Options options = Jvms.server(serverMain, Map.of(), "retention:", "  confirmedMillis: " + plan.retentionMillis(),
                 "  cancelledMillis: " + plan.retentionMillis(), "  settledMillis: " + plan.retentionMillis());
-        ServerJvm.Start start = new ServerJvm.Start(serverMain, data, config);
-        Pledges pledges = new Pledges();
+        UnfinishedTransactions unfinished = new UnfinishedTransactions();
         List<SoakSample> samples;
         SoakLoad load;
         List<String> missing;
-        try (ServerJvm server = ServerJvm.start(workplace, start).awaitListening();
+        try (HoldfastServer server = HoldfastServer.start(files, SERVER, options).awaitListening();
                 DtmWire wire = new DtmWire(server.address())) {
             load = new SoakLoad(server.address(), plan);
             load.start();
-            pledges.begin(wire, plan.pledges());
+            unfinished.begin(wire, plan.unfinished());
             samples = sample(new SoakSampler(server, data, load), wire, csv);
             load.awaitEnd();
-            server.requireAlive();
-            missing = pledges.missing(wire);
+            server.process().requireAlive();
+            missing = unfinished.missing(wire);
             progress.say(String.format(Locale.ROOT, "%,d transactions completed, %.0f us of server CPU time each",
-                    load.done(), server.cpuNanos() / 1e3 / Math.max(1, load.done())));
+                    load.done(), server.process().cpuNanos() / 1e3 / Math.max(1, load.done())));
         }
         progress.say("server killed; restarting");
-        try (ServerJvm again = ServerJvm.start(workplace, start)) {
+        try (HoldfastServer again = HoldfastServer.start(files, SERVER, options)) {
             FirstDecision first = FirstDecision.await(again);
             progress.say("restart: " + first);
             try (DtmWire wire = new DtmWire(again.address())) {
                 return SoakVerdict.of(plan, samples, new SoakVerdict.After(load.done(), load.failed(), load.failures(),
-                        missing, pledges.missing(wire), first.totalMillis()));
+                        missing, unfinished.missing(wire), first.totalMillis()));
             }
         }
     }
@@ -69,7 +72,7 @@ final class Soak {
         try (BufferedWriter file = Files.newBufferedWriter(csv)) {
             file.write(SoakSample.CSV_HEADER + "\n");
             for (int look = 1; look <= plan.seconds() * 1_000L / plan.sampleMillis(); look++) {
-                parkUntil(beginNanos + TimeUnit.MILLISECONDS.toNanos((long) look * plan.sampleMillis()));
+                Callers.parkUntil(beginNanos + TimeUnit.MILLISECONDS.toNanos((long) look * plan.sampleMillis()));
                 SoakSample sample = sampler.take(wire);
                 samples.add(sample);
                 file.write(sample.csv() + "\n");
@@ -82,11 +85,5 @@ final class Soak {
             }
         }
         return samples;
-    }
-
-    private static void parkUntil(long nanoTime) {
-        for (long left = nanoTime - System.nanoTime(); left > 0; left = nanoTime - System.nanoTime()) {
-            LockSupport.parkNanos(left);
-        }
     }
 }

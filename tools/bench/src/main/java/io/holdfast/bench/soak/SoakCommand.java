@@ -1,8 +1,8 @@
 package io.holdfast.bench.soak;
 
 import io.holdfast.bench.measure.Machine;
-import io.holdfast.bench.process.ServerJvm;
-import io.holdfast.bench.process.Workplace;
+import io.holdfast.components.HoldfastServer;
+import io.holdfast.components.WorkDirectory;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,8 +27,6 @@ public final class SoakCommand implements Callable<Integer> {
     private static final int EXIT_FAILED = 1;
     private static final int MOST_MINUTES = 7 * 24 * 60;
 
-    private final String serverMain;
-
     @Option(names = "--minutes", defaultValue = "30", paramLabel = "N", description = "Duration in minutes (default: ${DEFAULT-VALUE}).")
     private int minutes;
 
@@ -44,16 +42,6 @@ public final class SoakCommand implements Callable<Integer> {
     @Spec
     private @Nullable CommandSpec spec;
 
-    /** Loads the server that is on the class path. */
-    public SoakCommand() {
-        this(ServerJvm.PACKAGED_MAIN);
-    }
-
-    /** @param serverMain the class that supports {@code server --data DIR --port P --config FILE} */
-    SoakCommand(String serverMain) {
-        this.serverMain = serverMain;
-    }
-
     @Override
     public Integer call() throws Exception {
         CommandLine commandLine = Objects.requireNonNull(spec, "picocli sets it before it calls").commandLine();
@@ -64,11 +52,11 @@ public final class SoakCommand implements Callable<Integer> {
         require(!Files.isDirectory(csv) && Files.isWritable(csv.toAbsolutePath().getParent()),
                 "--csv=" + csv + ", allowed: a file in an existing, writable directory");
         PrintWriter out = commandLine.getOut();
-        try (Workplace workplace = Workplace.create(directory)) {
-            Machine machine = Machine.of(workplace.path());
+        try (WorkDirectory files = WorkDirectory.create(directory)) {
+            Machine machine = Machine.of(files.directory());
             out.printf(Locale.ROOT, "disk: %s, %s; %d minutes at %,d transactions/s%n", machine.fileSystem(),
                     machine.mount(), minutes, rate);
-            SoakVerdict verdict = new Soak(SoakPlan.of(minutes, rate), workplace, serverMain, line -> {
+            SoakVerdict verdict = new Soak(SoakPlan.of(minutes, rate), files, HoldfastServer.MAIN_CLASS, line -> {
                 out.println("  soak: " + line);
                 out.flush();
             }).run(csv);

@@ -1,6 +1,6 @@
 package io.holdfast.bench.soak;
 
-import io.holdfast.bench.wire.DtmSubmitter;
+import io.holdfast.bench.measure.Callers;
 import io.holdfast.bench.wire.DtmWire;
 import io.holdfast.bench.wire.Gids;
 import java.io.IOException;
@@ -9,7 +9,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.LockSupport;
 import org.HdrHistogram.Histogram;
 import org.HdrHistogram.Recorder;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +22,6 @@ final class SoakLoad {
 
     /** More than a healthy server needs at this rate. */
     private static final int CONNECTIONS = 64;
-    private static final int STEPS = 2;
     private static final int OF = 100;
     private static final int ABORTED_BELOW = 11;
     private static final int TIMEOUT_SECONDS = 3_600;
@@ -64,9 +62,7 @@ final class SoakLoad {
         Connection connection = new Connection();
         for (long slot = next.getAndIncrement(); slot < plan.transactions(); slot = next.getAndIncrement()) {
             long due = beginNanos + slot * TimeUnit.SECONDS.toNanos(1) / plan.perSecond();
-            for (long left = due - System.nanoTime(); left > 0; left = due - System.nanoTime()) {
-                LockSupport.parkNanos(left);
-            }
+            Callers.parkUntil(due);
             try {
                 connection.run(slot);
                 done.incrementAndGet();
@@ -116,17 +112,15 @@ final class SoakLoad {
     /** The connection of one caller; reopened after a failure. */
     private final class Connection {
         private @Nullable DtmWire wire;
-        private @Nullable DtmSubmitter sagas;
 
         void run(long slot) throws IOException {
-            if (wire == null || sagas == null) {
+            if (wire == null) {
                 wire = new DtmWire(server);
-                sagas = new DtmSubmitter(server, STEPS, "", "");
             }
             String gid = gids.next();
             long kind = slot % OF;
             if (kind >= ABORTED_BELOW) {
-                sagas.submitAndWait(gid);
+                wire.sagaWithoutCalls(gid);
                 return;
             }
             wire.prepareTcc(gid, TIMEOUT_SECONDS);
@@ -142,14 +136,10 @@ final class SoakLoad {
                 if (wire != null) {
                     wire.close();
                 }
-                if (sagas != null) {
-                    sagas.close();
-                }
             } catch (IOException e) {
                 // A failed close has no consequences.
             }
             wire = null;
-            sagas = null;
         }
     }
 }

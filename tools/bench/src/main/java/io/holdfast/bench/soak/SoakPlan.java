@@ -7,16 +7,16 @@ package io.holdfast.bench.soak;
  * @param perSecond       transactions begun per second, regardless of the server's speed
  * @param retentionMillis how long the archive keeps finished transactions of any outcome
  * @param sampleMillis    interval between samples
- * @param pledges         unfinished transactions that must exist at the end
+ * @param unfinished         unfinished transactions that must exist at the end
  */
-record SoakPlan(int seconds, int perSecond, long retentionMillis, int sampleMillis, int pledges) {
+record SoakPlan(int seconds, int perSecond, long retentionMillis, int sampleMillis, int unfinished) {
 
-    static final int PLEDGES = 100;
+    static final int UNFINISHED = 100;
     static final long RETENTION_MILLIS = 60_000;
     static final int SAMPLE_MILLIS = 10_000;
 
     static SoakPlan of(int minutes, int perSecond) {
-        return new SoakPlan(minutes * 60, perSecond, RETENTION_MILLIS, SAMPLE_MILLIS, PLEDGES);
+        return new SoakPlan(minutes * 60, perSecond, RETENTION_MILLIS, SAMPLE_MILLIS, UNFINISHED);
     }
 
     long transactions() {

@@ -1,8 +1,9 @@
 package io.holdfast.bench.soak;
 
 import io.holdfast.bench.measure.Machine;
-import io.holdfast.bench.process.ServerJvm;
+import io.holdfast.bench.measure.ProcessUsage;
 import io.holdfast.bench.wire.DtmWire;
+import io.holdfast.components.HoldfastServer;
 import java.io.IOException;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
@@ -15,11 +16,11 @@ import org.HdrHistogram.Histogram;
 /** Samples a server from outside: its files, its process, its metrics. */
 final class SoakSampler {
 
-    private final ServerJvm server;
+    private final HoldfastServer server;
     private final Path data;
     private final SoakLoad load;
 
-    SoakSampler(ServerJvm server, Path data, SoakLoad load) {
+    SoakSampler(HoldfastServer server, Path data, SoakLoad load) {
         this.server = server;
         this.data = data;
         this.load = load;
@@ -31,7 +32,7 @@ final class SoakSampler {
         return new SoakSample(load.seconds(), load.done(), load.failed(),
                 micros.getValueAtPercentile(50), micros.getValueAtPercentile(99), micros.getMaxValue(),
                 bytesOf(data.resolve("log")), bytesOf(data.resolve("store")),
-                (long) sum(metrics, "jvm_memory_used_bytes{area=\"heap\""), Machine.residentBytes(server.pid()),
+                (long) sum(metrics, "jvm_memory_used_bytes{area=\"heap\""), ProcessUsage.residentBytes(server.process().pid()),
                 (long) sum(metrics, "holdfast_transactions_unfinished"),
                 (long) sum(metrics, "holdfast_store_snapshots"),
                 (long) sum(metrics, "holdfast_store_expired"), Machine.load());

@@ -28,7 +28,7 @@ final class SoakVerdict {
 
     static SoakVerdict of(SoakPlan plan, List<SoakSample> samples, After after) {
         SoakVerdict verdict = new SoakVerdict();
-        verdict.judgeDisk(plan, samples);
+        verdict.checkDisk(plan, samples);
         verdict.say(after.failed == 0, after.failed + " of " + plan.transactions() + " transactions failed"
                 + (after.failures.isEmpty() ? "" : ": " + String.join("; ", after.failures)));
         verdict.say(after.done >= LEAST_DONE * plan.transactions(),
@@ -43,11 +43,11 @@ final class SoakVerdict {
     }
 
     private static String unfinished(SoakPlan plan, List<String> missing) {
-        return (plan.pledges() - missing.size()) + " of " + plan.pledges() + " unfinished transactions exist"
+        return (plan.unfinished() - missing.size()) + " of " + plan.unfinished() + " unfinished transactions exist"
                 + (missing.isEmpty() ? "" : " (" + String.join(", ", missing) + ")");
     }
 
-    private void judgeDisk(SoakPlan plan, List<SoakSample> samples) {
+    private void checkDisk(SoakPlan plan, List<SoakSample> samples) {
         double sixth = plan.seconds() / 6.0;
         List<SoakSample> early = samples.stream().filter(between(2 * sixth, 3 * sixth)).toList();
         List<SoakSample> late = samples.stream().filter(between(5 * sixth, Double.MAX_VALUE)).toList();
@@ -55,14 +55,14 @@ final class SoakVerdict {
             say(false, "too few disk usage samples: " + samples.size());
             return;
         }
-        // Judged separately: the log is so much larger that it would hide a store that doubles.
-        judgeGrowth("log", early, late, SoakSample::logBytes);
-        judgeGrowth("store", early, late, SoakSample::storeBytes);
+        // Checked separately: the log is so much larger that it would hide a store that doubles.
+        checkGrowth("log", early, late, SoakSample::logBytes);
+        checkGrowth("store", early, late, SoakSample::storeBytes);
         say(late.getLast().expired() > 0,
                 late.getLast().expired() + " finished transactions expired");
     }
 
-    private void judgeGrowth(String what, List<SoakSample> early, List<SoakSample> late,
+    private void checkGrowth(String what, List<SoakSample> early, List<SoakSample> late,
             ToDoubleFunction<SoakSample> bytes) {
         double before = Median.of(early, bytes);
         double after = Median.of(late, bytes);

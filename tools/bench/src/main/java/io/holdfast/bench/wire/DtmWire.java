@@ -11,6 +11,7 @@ public final class DtmWire implements Closeable {
     /** Longer than the longest wait for a result. */
     private static final int ANSWER_MILLIS = 40_000;
     private static final int OK = 200;
+    private static final String EMPTY_STEP = "{\"action\":\"\",\"compensate\":\"\"}";
 
     private final KeepAlive connection;
 
@@ -26,9 +27,9 @@ public final class DtmWire implements Closeable {
         require(connection.get("/api/ping"), "pong");
     }
 
-    /** Submits a Saga and waits for its end. {@code steps} and {@code payloads} are JSON. */
-    public void saga(String gid, String steps, String payloads) throws IOException {
-        saga(gid, steps, payloads, true);
+    /** Submits a Saga of two steps without calls, and waits for its end. */
+    public void sagaWithoutCalls(String gid) throws IOException {
+        saga(gid, "[" + EMPTY_STEP + "," + EMPTY_STEP + "]", "[\"\",\"\"]", true);
     }
 
     /** Submits a Saga. {@code steps} and {@code payloads} are JSON. */

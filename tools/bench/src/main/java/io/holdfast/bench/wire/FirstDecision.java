@@ -3,7 +3,7 @@ package io.holdfast.bench.wire;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.holdfast.bench.process.ServerJvm;
+import io.holdfast.components.HoldfastServer;
 import java.io.IOException;
 import java.net.Socket;
 import java.time.Instant;
@@ -37,8 +37,9 @@ public record FirstDecision(double portOpenMillis, double recoveryAtMillis, doub
     }
 
     /** Repeats the requests until the server has taken a decision. */
-    public static FirstDecision await(ServerJvm server) throws IOException {
-        long giveUpAt = server.startedNanos() + LIMIT_NANOS;
+    public static FirstDecision await(HoldfastServer server) throws IOException {
+        long startedWallMillis = System.currentTimeMillis() - (long) millisSince(server);
+        long giveUpAt = server.process().startedNanos() + LIMIT_NANOS;
         while (!isOpen(server)) {
             pause(server, giveUpAt);
         }
@@ -48,16 +49,16 @@ public record FirstDecision(double portOpenMillis, double recoveryAtMillis, doub
             pause(server, giveUpAt);
         }
         double total = millisSince(server);
-        double cpuMillis = server.cpuNanos() / 1e6;
-        JsonNode event = recovered(server.printed());
+        double cpuMillis = server.process().cpuNanos() / 1e6;
+        JsonNode event = recovered(server.process().output());
         double recovered = event.path("millis").asDouble();
         double recoveredAt = Instant.parse(event.path("timestamp").asText()).toEpochMilli()
-                - server.startedWallMillis();
+                - startedWallMillis;
         return new FirstDecision(portOpen, recoveredAt - recovered, recovered, event.path("storeMillis").asDouble(),
                 event.path("logMillis").asDouble(), total, cpuMillis);
     }
 
-    private static boolean isOpen(ServerJvm server) {
+    private static boolean isOpen(HoldfastServer server) {
         try (Socket socket = new Socket()) {
             socket.connect(server.address());
             return true;
@@ -67,7 +68,7 @@ public record FirstDecision(double portOpenMillis, double recoveryAtMillis, doub
     }
 
     /** During the start any answer means: not yet. The gid is always the same, so repeating is harmless. */
-    private static boolean isDecided(ServerJvm server, String gid) {
+    private static boolean isDecided(HoldfastServer server, String gid) {
         try (DtmWire wire = new DtmWire(server.address())) {
             wire.prepareTcc(gid, TIMEOUT_SECONDS);
             wire.submitTcc(gid);
@@ -77,18 +78,16 @@ public record FirstDecision(double portOpenMillis, double recoveryAtMillis, doub
         }
     }
 
-    private static void pause(ServerJvm server, long giveUpAtNanos) throws IOException {
-        server.requireAlive();
+    private static void pause(HoldfastServer server, long giveUpAtNanos) throws IOException {
+        server.process().requireAlive();
         if (System.nanoTime() - giveUpAtNanos > 0) {
-            throw new IOException(
-                    "no decision after " + TimeUnit.NANOSECONDS.toSeconds(LIMIT_NANOS) + " s; it printed:\n"
-                            + server.printed());
+            throw server.process().failure("made no decision within " + TimeUnit.NANOSECONDS.toSeconds(LIMIT_NANOS) + " s");
         }
         LockSupport.parkNanos(POLL_NANOS);
     }
 
-    private static double millisSince(ServerJvm server) {
-        return (System.nanoTime() - server.startedNanos()) / 1e6;
+    private static double millisSince(HoldfastServer server) {
+        return (System.nanoTime() - server.process().startedNanos()) / 1e6;
     }
 
     /** The log line in which the server reports its recovery. */

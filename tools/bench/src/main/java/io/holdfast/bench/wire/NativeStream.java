@@ -98,11 +98,6 @@ public final class NativeStream implements Closeable {
         }
     }
 
-    /** The number of commands so far. */
-    public long commands() {
-        return ids.get();
-    }
-
     private final class Answers implements StreamObserver<ServerFrame> {
         @Override
         public void onNext(ServerFrame frame) {

@@ -9,7 +9,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.locks.LockSupport;
 
 /**
  * The participants of two-step Sagas, which accept every call. A Saga counts as done when its second step is called, because not every server
@@ -24,21 +23,12 @@ public final class Participants implements Closeable {
 
     private final Map<String, CompletableFuture<Void>> waiting = new ConcurrentHashMap<>();
     private final SmallServer server;
-    private volatile int delayMillis;
 
     public Participants() throws IOException {
         this.server = new SmallServer(() -> this::answer);
     }
 
-    /** Makes every call take so long. */
-    public void delay(int millis) {
-        delayMillis = millis;
-    }
-
     private String answer(String target, String body) {
-        if (delayMillis > 0) {
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(delayMillis));
-        }
         if (target.startsWith(SECOND)) {
             int from = target.indexOf(GID) + GID.length();
             int to = target.indexOf('&', from);

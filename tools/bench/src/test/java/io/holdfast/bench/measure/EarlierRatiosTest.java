@@ -30,6 +30,15 @@ class EarlierRatiosTest {
     }
 
     @Test
+    void singleSampleIsNotCompared() throws Exception {
+        Path page = Files.writeString(directory.resolve("page.md"), ResultTable.markdown(List.of(rate("early", 500))));
+        BenchResult sample = BenchResult.ofFigures("early", new Figure(1_000, "/s", "warm"), new Figure(1, "/s", "new"),
+                CONDITIONS);
+
+        assertThat(EarlierRatios.read(page).worse(List.of(sample))).isEmpty();
+    }
+
+    @Test
     void aPageWithoutTheTableIsRefused() throws Exception {
         Path page = Files.writeString(directory.resolve("page.md"), "| `name` | what |\n|---|---|\n");
         assertThatThrownBy(() -> EarlierRatios.read(page)).isInstanceOf(IOException.class)
@@ -44,8 +53,7 @@ class EarlierRatiosTest {
         return figure(name, "ms", 100, millis);
     }
 
-    private static BenchResult figure(String name, String unit, double floor, double product) {
-        return BenchResult.ofFigures(name, new Figure(floor, unit, "bare"), new Figure(product, unit, "with it"), null,
-                CONDITIONS);
+    private static BenchResult figure(String name, String unit, double baseline, double holdfast) {
+        return BenchResult.ofFigures(name, new Figure(baseline, unit, "bare"), new Figure(holdfast, unit, "with it"), CONDITIONS).with("turns", 5);
     }
 }

@@ -3,8 +3,8 @@ package io.holdfast.bench.orders;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.holdfast.bench.process.Workplace;
 import io.holdfast.components.PostgresServer;
+import io.holdfast.components.WorkDirectory;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -18,8 +18,8 @@ class OrderDatabaseIT {
     @Test
     void onlyOrdersConfirmedOnceInBothTablesBalance(@TempDir Path directory) throws Exception {
         InstalledPrograms.assume(PostgresServer.programs());
-        try (Workplace workplace = Workplace.create(directory);
-                OrderDatabase database = OrderDatabase.postgres(workplace);
+        try (WorkDirectory files = WorkDirectory.create(directory);
+                OrderDatabase database = OrderDatabase.postgres(files);
                 Connection connection = DriverManager.getConnection(database.url())) {
             Table.STOCK.reserve(connection, 1);
             assertThatThrownBy(() -> database.requireBalance(0, Duration.ZERO))

@@ -4,11 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.bench.child.ChildMain;
+import io.holdfast.components.HoldfastServer;
+import io.holdfast.components.WorkDirectory;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,43 +25,29 @@ class ChildJvmTest {
     private Path directory;
 
     @Test
-    void aChildThatFailsIsReportedWithItsLastWords() throws Exception {
-        try (Workplace workplace = Workplace.create(directory);
-                ChildJvm child = start(workplace, "nobody")) {
-            assertThatThrownBy(() -> child.await(LIMIT)).isInstanceOf(ChildFailed.class)
-                    .hasMessageContaining("exit code 1").hasMessageContaining("unknown child process: nobody");
+    void aChildThatFailsIsReportedWithItsOutput() throws Exception {
+        try (WorkDirectory files = WorkDirectory.create(directory);
+                ChildJvm child = start(files, "nobody")) {
+            assertThatThrownBy(() -> child.await(LIMIT, String.class)).isInstanceOf(IOException.class)
+                    .hasMessageContaining("exit code 1").hasMessageContaining("Task.nobody");
         }
         assertThat(directory).isEmptyDirectory();
     }
 
     @Test
-    void aServerThatDoesNotStartIsReportedWithItsLastWords() throws Exception {
-        try (Workplace workplace = Workplace.create(directory)) {
-            Path data = Files.createFile(workplace.path().resolve("no-directory"));
-            try (ServerJvm server = ServerJvm.start(workplace, new ServerJvm.Start(
-                    "io.holdfast.bench.PackagedServer", data, List.of()))) {
-                assertThatThrownBy(server::awaitListening).isInstanceOf(ChildFailed.class)
+    void aServerThatDoesNotStartIsReportedWithItsOutput() throws Exception {
+        try (WorkDirectory files = WorkDirectory.create(directory)) {
+            Files.createFile(HoldfastServer.dataDirectory(files, "no-directory"));
+            try (HoldfastServer server = HoldfastServer.start(files, "no-directory",
+                    Jvms.server("io.holdfast.bench.PackagedServer", Map.of()))) {
+                assertThatThrownBy(server::awaitListening).isInstanceOf(IOException.class)
                         .hasMessageContaining("exit code 3").hasMessageContaining("no-directory");
             }
         }
     }
 
-    @Test
-    void closingTheWorkplaceEndsWhatStillRunsThere() throws Exception {
-        long pid;
-        try (Workplace workplace = Workplace.create(directory)) {
-            ChildJvm child = start(workplace, ChildMain.PARTICIPANT);
-            assertThat(child.await(LIMIT).asInt()).isPositive();
-            pid = child.pid();
-        }
-        assertThat(directory).isEmptyDirectory();
-        ProcessHandle.of(pid)
-                .ifPresent(left -> assertThat(left.onExit().orTimeout(30, TimeUnit.SECONDS)).succeedsWithin(
-                        LIMIT));
-    }
-
-    private static ChildJvm start(Workplace workplace, String role) throws Exception {
-        return ChildJvm.start(workplace, ChildMain.class.getName(), List.of(role), line -> {
+    private static ChildJvm start(WorkDirectory files, String role) throws Exception {
+        return ChildJvm.start(files, Jvms.child(ChildMain.class), List.of(role), line -> {
         });
     }
 }

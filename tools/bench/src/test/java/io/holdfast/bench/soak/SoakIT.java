@@ -2,7 +2,7 @@ package io.holdfast.bench.soak;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.holdfast.bench.process.Workplace;
+import io.holdfast.components.WorkDirectory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -25,8 +25,8 @@ class SoakIT {
     void theLoadIsDoneTheUnfinishedSurviveAndEverySampleIsInTheFile() throws Exception {
         Path csv = directory.resolve("soak.csv");
         SoakVerdict verdict;
-        try (Workplace workplace = Workplace.create(directory)) {
-            verdict = new Soak(PLAN, workplace, "io.holdfast.bench.PackagedServer", line -> {
+        try (WorkDirectory files = WorkDirectory.create(directory)) {
+            verdict = new Soak(PLAN, files, "io.holdfast.bench.PackagedServer", line -> {
             }).run(csv);
         }
         assertThat(verdict.lines()).contains("ok       0 of 200 transactions failed",

@@ -14,53 +14,53 @@ class SoakVerdictTest {
 
     @Test
     void aFlatDiskAndNothingLostIsGood() {
-        assertThat(judge(seconds -> seconds < 240 ? seconds : 240, GOOD).isGood()).isTrue();
+        assertThat(verdict(seconds -> seconds < 240 ? seconds : 240, GOOD).isGood()).isTrue();
     }
 
     @Test
     void aDiskThatGrowsSlowlyIsNotFlat() {
-        SoakVerdict verdict = judge(seconds -> 1_000 + seconds / 8, GOOD);
+        SoakVerdict verdict = verdict(seconds -> 1_000 + seconds / 8, GOOD);
         assertThat(verdict.isGood()).isFalse();
         assertThat(verdict.lines()).anyMatch(line -> line.startsWith("BROKEN   disk usage"));
     }
 
     @Test
     void aStoreThatGrowsIsNotHiddenByALogThatDoesNot() {
-        SoakVerdict verdict = judge(_ -> 1_500, seconds -> 20 + seconds / 60, GOOD);
+        SoakVerdict verdict = verdict(_ -> 1_500, seconds -> 20 + seconds / 60, GOOD);
         assertThat(verdict.lines()).anyMatch(line -> line.startsWith("BROKEN   disk usage of the store"))
                 .anyMatch(line -> line.startsWith("ok       disk usage of the log"));
     }
 
     @Test
     void aStoreOfNoSizeWasNotMeasured() {
-        assertThat(judge(_ -> 1_500, _ -> 0, GOOD).isGood()).isFalse();
+        assertThat(verdict(_ -> 1_500, _ -> 0, GOOD).isGood()).isFalse();
     }
 
     @Test
     void peaksOfCompactionAreNoGrowth() {
-        assertThat(judge(seconds -> seconds % 100 == 0 ? 2_000 : 1_000, GOOD).isGood()).isTrue();
+        assertThat(verdict(seconds -> seconds % 100 == 0 ? 2_000 : 1_000, GOOD).isGood()).isTrue();
     }
 
     @Test
     void anyFailedRequestBreaksIt() {
-        assertThat(judge(seconds -> 1_000, after(PLAN.transactions() - 1, 1, List.of(), 900)).isGood()).isFalse();
+        assertThat(verdict(seconds -> 1_000, after(PLAN.transactions() - 1, 1, List.of(), 900)).isGood()).isFalse();
     }
 
     @Test
     void aLoadThatWasNotThereBreaksIt() {
-        assertThat(judge(seconds -> 1_000, after(PLAN.transactions() / 2, 0, List.of(), 900)).isGood()).isFalse();
+        assertThat(verdict(seconds -> 1_000, after(PLAN.transactions() / 2, 0, List.of(), 900)).isGood()).isFalse();
     }
 
     @Test
     void aMissingTransactionBreaksIt() {
-        SoakVerdict verdict = judge(seconds -> 1_000, after(PLAN.transactions(), 0, List.of("g is unknown"), 900));
+        SoakVerdict verdict = verdict(seconds -> 1_000, after(PLAN.transactions(), 0, List.of("g is unknown"), 900));
         assertThat(verdict.lines()).contains(
                 "BROKEN   99 of 100 unfinished transactions exist (g is unknown) after the restart");
     }
 
     @Test
     void aSlowRestartBreaksIt() {
-        assertThat(judge(seconds -> 1_000, after(PLAN.transactions(), 0, List.of(), 5_000)).isGood()).isFalse();
+        assertThat(verdict(seconds -> 1_000, after(PLAN.transactions(), 0, List.of(), 5_000)).isGood()).isFalse();
     }
 
     @Test
@@ -72,11 +72,11 @@ class SoakVerdictTest {
         return new SoakVerdict.After(done, failed, List.of(), List.of(), missing, restartMillis);
     }
 
-    private static SoakVerdict judge(IntToLongFunction mebibytes, SoakVerdict.After after) {
-        return judge(mebibytes, mebibytes, after);
+    private static SoakVerdict verdict(IntToLongFunction mebibytes, SoakVerdict.After after) {
+        return verdict(mebibytes, mebibytes, after);
     }
 
-    private static SoakVerdict judge(IntToLongFunction logMebibytes, IntToLongFunction storeMebibytes,
+    private static SoakVerdict verdict(IntToLongFunction logMebibytes, IntToLongFunction storeMebibytes,
             SoakVerdict.After after) {
         List<SoakSample> samples = new ArrayList<>();
         for (int seconds = 10; seconds <= PLAN.seconds(); seconds += 10) {

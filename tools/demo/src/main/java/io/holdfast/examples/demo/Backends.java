@@ -4,14 +4,14 @@ import io.holdfast.components.MariaDbServer;
 import io.holdfast.components.MissingProgramException;
 import io.holdfast.components.PostgresServer;
 import io.holdfast.components.RedisServer;
+import io.holdfast.components.Sql;
+import io.holdfast.components.WorkDirectory;
 import io.holdfast.examples.market.Market;
 import io.holdfast.examples.market.OpeningStock;
 import io.holdfast.examples.market.Provisioning;
 import io.holdfast.examples.participant.Databases;
 import io.holdfast.examples.participant.MallService;
 import io.holdfast.examples.process.EmbeddedDatabase;
-import io.holdfast.examples.process.MissingMeansException;
-import io.holdfast.examples.process.WorkDirectory;
 import io.holdfast.examples.stock.RedisStock;
 import io.holdfast.examples.tenant.SqlUsers;
 import io.holdfast.examples.tenant.Tenant;
@@ -20,7 +20,6 @@ import java.io.IOException;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Objects;
@@ -41,10 +40,10 @@ record Backends(Map<MallService, String> urls, @Nullable Integer redisPort) {
     /**
      * Starts the necessary servers and creates all databases.
      *
-     * @throws MissingMeansException if the machine lacks one of them
+     * @throws MissingProgramException if the machine lacks one of them
      */
     static Backends create(DemoSettings settings, WorkDirectory directory)
-            throws MissingMeansException, IOException, SQLException, InterruptedException {
+            throws MissingProgramException, IOException, SQLException, InterruptedException {
         Market market = settings.market();
         Backends backends = switch (settings.components()) {
             case EMBEDDED -> startOne(directory);
@@ -85,31 +84,23 @@ record Backends(Map<MallService, String> urls, @Nullable Integer redisPort) {
 
     /** An installed release has no PostgreSQL: it takes that of the machine. */
     private static Backends startOne(WorkDirectory directory)
-            throws MissingMeansException, IOException, SQLException, InterruptedException {
+            throws MissingProgramException, IOException, SQLException, InterruptedException {
         if (EmbeddedDatabase.isHere()) {
             EmbeddedDatabase postgres = EmbeddedDatabase.start(directory);
             return new Backends(urls(postgres::url, postgres::url), null);
         }
-        try {
-            PostgresServer postgres = PostgresServer.start(directory);
-            return new Backends(urls(postgres::url, postgres::url), null);
-        } catch (MissingProgramException e) {
-            throw new MissingMeansException(e);
-        }
+        PostgresServer postgres = PostgresServer.start(directory);
+        return new Backends(urls(postgres::url, postgres::url), null);
     }
 
     private static Backends startReal(WorkDirectory directory)
-            throws MissingMeansException, IOException, SQLException, InterruptedException {
-        try {
-            // The fastest first, so that a missing program is reported early.
+            throws MissingProgramException, IOException, SQLException, InterruptedException {
+        // The fastest first, so that a missing program is reported early.
             RedisServer redis = RedisServer.start(directory, "--appendonly", "yes", "--appendfsync", "always",
                     "--maxmemory-policy", "noeviction");
             PostgresServer postgres = PostgresServer.start(directory);
             MariaDbServer mariaDb = MariaDbServer.start(directory, "--max-connections=100");
             return new Backends(urls(mariaDb::url, postgres::url), redis.port());
-        } catch (MissingProgramException e) {
-            throw new MissingMeansException(e);
-        }
     }
 
     /** Creates a database for each service. */
@@ -125,9 +116,8 @@ record Backends(Map<MallService, String> urls, @Nullable Integer redisPort) {
             String url = server.url(name);
             // MariaDB's driver creates it with the first connection.
             if (Databases.dialectOf(url) == Dialect.POSTGRESQL) {
-                try (Connection connection = DriverManager.getConnection(server.url("postgres"));
-                        Statement statement = connection.createStatement()) {
-                    statement.execute("CREATE DATABASE " + name);
+                try (Connection connection = DriverManager.getConnection(server.url("postgres"))) {
+                    Sql.update(connection, "CREATE DATABASE " + name);
                 }
             }
             urls.put(service, url);

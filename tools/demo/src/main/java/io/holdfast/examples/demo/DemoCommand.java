@@ -1,9 +1,9 @@
 package io.holdfast.examples.demo;
 
+import io.holdfast.components.MissingProgramException;
+import io.holdfast.components.WorkDirectory;
 import io.holdfast.examples.fault.PlantedBug;
 import io.holdfast.examples.market.OrderMode;
-import io.holdfast.examples.process.MissingMeansException;
-import io.holdfast.examples.process.WorkDirectory;
 import io.lettuce.core.RedisException;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -25,7 +25,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** {@code holdfast demo}: a mall with faults and kills, and an independent judge at the end. */
+/** {@code holdfast demo}: a shop with faults and kills, and an independent verifier at the end. */
 @Command(name = "demo", mixinStandardHelpOptions = true, sortOptions = false, description = {
         "Runs an online shop under injected faults and crashes, then verifies its data.",
         "Places orders across four services while it injects faults and kills the coordinator and the"
@@ -37,9 +37,6 @@ public final class DemoCommand implements Callable<Integer> {
     /** The exit code that a shell shows after Ctrl-C. */
     private static final int EXIT_INTERRUPTED = 130;
     private static final long HIGHEST_RANDOM_SEED = 1_000_000_000L;
-    private static final String COORDINATOR = "io.holdfast.cli.Holdfast";
-
-    private final String coordinatorMainClass;
 
     @Spec
     private @Nullable CommandSpec spec;
@@ -87,9 +84,6 @@ public final class DemoCommand implements Callable<Integer> {
     @Option(names = "--old", paramLabel = "URL", description = "URL of a running dtm server to use as the old engine with --move.")
     private @Nullable URI old;
 
-    @Option(names = "--separate", description = "Runs each service in its own process.")
-    private boolean separate;
-
     @Option(names = "--report", defaultValue = "./report.json", paramLabel = "FILE", description = "Path of the JSON report (default: ${DEFAULT-VALUE}).")
     private Path report = Path.of("report.json");
 
@@ -103,23 +97,13 @@ public final class DemoCommand implements Callable<Integer> {
     @Option(names = "--plant", hidden = true, defaultValue = "none", paramLabel = "BUG", description = "Injects a deliberate bug.")
     private String plant = "none";
 
-    /** The demo of the Holdfast server that is on the class path. */
-    public DemoCommand() {
-        this(COORDINATOR);
-    }
-
-    /** @param coordinatorMainClass supports {@code server --data DIR --port P} */
-    DemoCommand(String coordinatorMainClass) {
-        this.coordinatorMainClass = coordinatorMainClass;
-    }
-
     @Override
     public Integer call() throws InterruptedException {
         DemoSettings settings = settings();
         PrintWriter errors = commandLine().getErr();
         try {
             return run(settings, commandLine().getOut());
-        } catch (MissingMeansException e) {
+        } catch (MissingProgramException e) {
             errors.println(e.getMessage());
             return EXIT_LACKING;
         } catch (IOException | SQLException | RedisException | IllegalStateException e) {
@@ -130,33 +114,22 @@ public final class DemoCommand implements Callable<Integer> {
     }
 
     private int run(DemoSettings settings, PrintWriter out)
-            throws IOException, SQLException, MissingMeansException, InterruptedException {
+            throws IOException, SQLException, MissingProgramException, InterruptedException {
         WorkDirectory.sweepOrphans();
-        WorkDirectory directory = WorkDirectory.create();
-        EndOnInterrupt interrupt = EndOnInterrupt.watch(directory);
         // Deletes an old report, so that the file always belongs to this run, even without a result.
         Files.deleteIfExists(settings.report());
-        try (interrupt; directory) {
-            return play(settings, directory, interrupt, out).isOk() ? CommandLine.ExitCode.OK : EXIT_FAILED;
-        } catch (IOException | SQLException | RedisException | IllegalStateException e) {
-            if (interrupt.isInterrupted()) {
-                return EXIT_INTERRUPTED;
-            }
-            throw e;
-        }
-    }
-
-    private Report play(DemoSettings settings, WorkDirectory directory, EndOnInterrupt interrupt, PrintWriter out)
-            throws IOException, SQLException, MissingMeansException, InterruptedException {
-        try {
-            return new Demo(settings, coordinatorMainClass, out).run(directory,
-                    result -> publish(result, directory, out));
-        } catch (IOException | SQLException | RedisException | IllegalStateException e) {
-            if (!interrupt.isInterrupted()) {
+        try (WorkDirectory directory = WorkDirectory.create()) {
+            try {
+                Report result = new Demo(settings, out).run(directory, finished -> publish(finished, directory, out));
+                return result.isOk() ? CommandLine.ExitCode.OK : EXIT_FAILED;
+            } catch (IOException | SQLException | RedisException | IllegalStateException e) {
+                if (directory.isInterrupted()) {
+                    return EXIT_INTERRUPTED;
+                }
                 out.println("evidence " + directory.saveEvidence(evidenceOf(settings.report())));
                 out.flush();
+                throw e;
             }
-            throw e;
         }
     }
 
@@ -188,7 +161,7 @@ public final class DemoCommand implements Callable<Integer> {
                     choose("--components", components, "embedded", "real").equals("real")
                             ? Components.REAL
                             : Components.EMBEDDED,
-                    separate, report, PlantedBug.ofOption(choose("--plant", plant, PlantedBug.optionNames())),
+                    report, PlantedBug.ofOption(choose("--plant", plant, PlantedBug.optionNames())),
                     move || old != null, old, kinds(), tenants, rate == null, keep, localWorkers);
         } catch (IllegalArgumentException e) {
             throw new ParameterException(commandLine(), String.valueOf(e.getMessage()), e);

@@ -24,7 +24,6 @@ import org.jspecify.annotations.Nullable;
  * @param nodes      how many nodes the coordinator has: 1, 3 or 5
  * @param workers    number of workers that make the coordinator's calls, 0 to 16; with 0 it makes them itself
  * @param components the databases and programs that the services use
- * @param separate   whether each service is a separate process
  * @param report     where to write the report
  * @param plant      an intentional bug to build in
  * @param move       whether orders move from an old engine to Holdfast meanwhile
@@ -36,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * @param localWorkers the maximum number of workers that each node starts itself, 0 to 16
  */
 record DemoSettings(int seconds, int rate, long seed, boolean faults, int kills, int nodes, int workers,
-        Components components, boolean separate, Path report, PlantedBug plant, boolean move, @Nullable URI old,
+        Components components,  Path report, PlantedBug plant, boolean move, @Nullable URI old,
         List<OrderMode> kinds, int tenants, boolean automaticRate, boolean keep, int localWorkers) {
     private static final int MOST_SECONDS = 3600;
     static final int MOST_RATE = 1000;
@@ -83,8 +82,7 @@ record DemoSettings(int seconds, int rate, long seed, boolean faults, int kills,
     }
 
     DemoSettings withRate(int ordersPerSecond) {
-        return new DemoSettings(seconds, ordersPerSecond, seed, faults, kills, nodes, workers, components, separate,
-                report, plant, move, old, kinds, tenants, automaticRate, keep, localWorkers);
+        return new DemoSettings(seconds, ordersPerSecond, seed, faults, kills, nodes, workers, components, report, plant, move, old, kinds, tenants, automaticRate, keep, localWorkers);
     }
 
     /** How many transactions have to be unfinished at a kill. At the first steps of a move there are few. */

@@ -4,9 +4,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.holdfast.examples.fault.FaultCounts;
 import io.holdfast.examples.fault.FaultKind;
+import io.holdfast.examples.gateway.Backoff;
+import io.holdfast.examples.rest.RestClient;
 import java.io.IOException;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
@@ -17,15 +18,12 @@ import java.util.Map;
 final class FaultTotals {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final Duration ANSWER_WAIT = Duration.ofSeconds(5);
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
-    private static final Duration PAUSE = Duration.ofMillis(50);
-    private static final int NOT_FOUND = 404;
+    private static final Duration RETRY_TIMEOUT = Duration.ofSeconds(30);
+    private static final long POLL_MILLIS = 50;
 
-    private final HttpClient http;
     private final Map<FaultKind, FaultCounts.Count> totals = new EnumMap<>(FaultKind.class);
 
-    FaultTotals(HttpClient http) {
-        this.http = http;
+    FaultTotals() {
         for (FaultKind kind : FaultKind.values()) {
             totals.put(kind, new FaultCounts.Count(0, 0));
         }
@@ -48,17 +46,11 @@ final class FaultTotals {
      */
     void awaitDelivered(URI process, Duration atMost) throws IOException, InterruptedException {
         HttpRequest request = HttpRequest.newBuilder(process.resolve("/under-way")).timeout(ANSWER_WAIT).build();
-        long giveUpAtNanos = System.nanoTime() + atMost.toNanos();
-        while (true) {
-            HttpResponse<String> response = send(request);
-            // A service without injected delays has no such address.
-            if (response.statusCode() == NOT_FOUND || JSON.readTree(response.body()).path("calls").asInt() == 0) {
-                return;
+        Backoff backoff = new Backoff(POLL_MILLIS, POLL_MILLIS, atMost.toSeconds());
+        while (JSON.readTree(send(request).body()).path("calls").asInt() > 0) {
+            if (!backoff.pause()) {
+                throw new IOException("calls are still in progress at " + process);
             }
-            if (System.nanoTime() - giveUpAtNanos >= 0) {
-                throw new IOException("calls are still in progress at " + process + ": " + response.body());
-            }
-            Thread.sleep(PAUSE);
         }
     }
 
@@ -67,18 +59,17 @@ final class FaultTotals {
      * name neither the address nor the reason.
      */
     private HttpResponse<String> send(HttpRequest request) throws IOException, InterruptedException {
-        long giveUpAtNanos = System.nanoTime() + PATIENCE.toNanos();
+        Backoff backoff = new Backoff(POLL_MILLIS, POLL_MILLIS, RETRY_TIMEOUT.toSeconds());
         while (true) {
             try {
-                return http.send(request, HttpResponse.BodyHandlers.ofString());
+                return RestClient.HTTP.send(request, HttpResponse.BodyHandlers.ofString());
             } catch (IOException e) {
-                if (System.nanoTime() - giveUpAtNanos >= 0) {
+                if (!backoff.pause()) {
                     throw new IOException(
-                            "no response from " + request.uri() + " within " + PATIENCE.toSeconds() + " s: " + e,
+                            "no response from " + request.uri() + " within " + RETRY_TIMEOUT.toSeconds() + " s: " + e,
                             e);
                 }
             }
-            Thread.sleep(PAUSE);
         }
     }
 

@@ -2,21 +2,20 @@ package io.holdfast.examples.demo;
 
 import com.linecorp.armeria.server.Server;
 import io.holdfast.examples.journal.JournalWriter;
-import io.holdfast.examples.judge.Findings;
-import io.holdfast.examples.judge.Judge;
-import io.holdfast.examples.judge.SchemaIsolation;
 import io.holdfast.examples.load.GatewayClient;
 import io.holdfast.examples.load.ManualLoad;
 import io.holdfast.examples.participant.MallService;
 import io.holdfast.examples.participant.NumberControl;
 import io.holdfast.examples.rest.RestClient;
 import io.holdfast.examples.tenant.Tenant;
+import io.holdfast.examples.verifier.Findings;
+import io.holdfast.examples.verifier.SchemaIsolation;
+import io.holdfast.examples.verifier.Verifier;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -30,16 +29,14 @@ final class KeptShop {
     private static final Duration DELIVERY_TIMEOUT = Duration.ofSeconds(60);
 
     private final DemoSettings settings;
-    private final Stage stage;
-    private final HttpClient http;
+    private final RunningShop shop;
     private final RestClient coordinator;
     private final PrintWriter out;
     private final NumberControl rate = new NumberControl("orders per second", DemoSettings.MOST_RATE);
 
-    KeptShop(DemoSettings settings, Stage stage, HttpClient http, RestClient coordinator, PrintWriter out) {
+    KeptShop(DemoSettings settings, RunningShop shop,  RestClient coordinator, PrintWriter out) {
         this.settings = settings;
-        this.stage = stage;
-        this.http = http;
+        this.shop = shop;
         this.coordinator = coordinator;
         this.out = out;
     }
@@ -48,15 +45,15 @@ final class KeptShop {
     void run() throws IOException, SQLException, InterruptedException {
         try (Server controls = Server.builder().http(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
                 .service("/rate", rate).build();
-                GatewayClient gateway = new GatewayClient(stage.gateway().url());
-                JournalWriter journal = new JournalWriter(stage.evidence().journal());
+                GatewayClient gateway = new GatewayClient(shop.config().gateway());
+                JournalWriter journal = new JournalWriter(shop.evidence().journal());
                 ManualLoad load = new ManualLoad(settings.market(), gateway, journal)) {
             controls.start().join();
-            StuckOrder order = new StuckOrder(settings.market(), stage, http, coordinator);
+            StuckOrder order = new StuckOrder(settings.market(), shop, coordinator);
             order.place(load);
             out.println();
             out.println(order.instructions());
-            out.println("console  " + stage.consoleUrl());
+            out.println("console  " + shop.consoleUrl());
             out.println("shell    . " + quote(writeVariables(controls.activeLocalPort())));
             out.println("The shop keeps running. Press Ctrl-C to stop it and delete its data.");
             out.flush();
@@ -68,8 +65,7 @@ final class KeptShop {
     private void serve(ManualLoad load) throws IOException, SQLException, InterruptedException {
         boolean isVerified = false;
         while (true) {
-            stage.coordinator().requireAlive();
-            stage.gateway().requireAlive();
+            shop.requireAlive();
             if (rate.value() > 0 && !load.isExhausted()) {
                 isVerified = false;
                 load.placeForOneSecond(rate.value());
@@ -87,13 +83,13 @@ final class KeptShop {
     }
 
     private void verify() throws IOException, SQLException, InterruptedException {
-        for (URI service : stage.services().values()) {
-            new FaultTotals(http).awaitDelivered(service, DELIVERY_TIMEOUT);
+        for (URI service : shop.config().services().values()) {
+            new FaultTotals().awaitDelivered(service, DELIVERY_TIMEOUT);
         }
-        Findings findings = Judge.judge(stage.evidence(), settings.tenants());
-        List<String> failures = new ArrayList<>(findings.brokenPromises());
+        Findings findings = Verifier.verify(shop.evidence(), settings.tenants());
+        List<String> failures = new ArrayList<>(findings.violations());
         if (settings.tenants() > 0) {
-            failures.addAll(SchemaIsolation.measure(stage.evidence(), Tenant.first(settings.tenants()))
+            failures.addAll(SchemaIsolation.measure(shop.evidence(), Tenant.first(settings.tenants()))
                     .failures(settings.tenants()));
         }
         failures.forEach(failure -> out.println("FAILED   " + failure));
@@ -104,9 +100,9 @@ final class KeptShop {
     private Path writeVariables(int controlPort) throws IOException {
         Path file = Path.of(settings.report().toAbsolutePath().normalize() + ".env");
         file.toFile().deleteOnExit();
-        return Files.write(file, List.of("server=" + stage.coordinator().urls().getFirst(),
-                "pay=" + stage.services().get(MallService.PAY), "load=http://127.0.0.1:" + controlPort,
-                "settings=" + quote(stage.settingsFile())));
+        return Files.write(file, List.of("server=" + shop.serverUrl(),
+                "pay=" + shop.config().service(MallService.PAY), "load=http://127.0.0.1:" + controlPort,
+                "settings=" + quote(shop.tokens().settingsFile())));
     }
 
     /** Quotes a path for a POSIX shell. */

@@ -1,7 +1,9 @@
 package io.holdfast.examples.demo;
 
+import io.holdfast.components.ChildProcess;
 import io.holdfast.examples.load.LoadGenerator;
-import io.holdfast.examples.load.Tally;
+import io.holdfast.examples.load.LoadStatistics;
+import io.holdfast.examples.process.ShopConfig;
 import io.holdfast.examples.rest.RestClient;
 import java.io.IOException;
 import java.time.Duration;
@@ -33,17 +35,12 @@ final class Killer {
     private static final long ANSWER_WAIT_NANOS = TimeUnit.SECONDS.toNanos(60);
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
-    /** Called before the gateway is killed, because its counts are lost then. */
-    interface LastWords {
-        void collect() throws IOException, InterruptedException;
-    }
-
-    private final Stage stage;
+    private final RunningShop shop;
     private final RestClient coordinator;
     private final Recovery recovery;
     private final LoadGenerator load;
-    private final Tally tally;
-    private final LastWords lastWords;
+    private final LoadStatistics statistics;
+    private final FaultTotals faults;
     private final BooleanSupplier loadIsOver;
     private final int wantedUnfinished;
     private final List<Integer> unfinishedAtKills = new CopyOnWriteArrayList<>();
@@ -51,14 +48,14 @@ final class Killer {
     private final AtomicInteger workerKills = new AtomicInteger();
 
     /** @param coordinator reports the number of unfinished transactions, the leader and the available nodes */
-    Killer(Stage stage, RestClient coordinator, Recovery recovery, LoadGenerator load, Tally tally,
-            LastWords lastWords, BooleanSupplier loadIsOver, int wantedUnfinished) {
-        this.stage = stage;
+    Killer(RunningShop shop, RestClient coordinator, Recovery recovery, LoadGenerator load, LoadStatistics statistics,
+            FaultTotals faults, BooleanSupplier loadIsOver, int wantedUnfinished) {
+        this.shop = shop;
         this.coordinator = coordinator;
         this.recovery = recovery;
         this.load = load;
-        this.tally = tally;
-        this.lastWords = lastWords;
+        this.statistics = statistics;
+        this.faults = faults;
         this.loadIsOver = loadIsOver;
         this.wantedUnfinished = wantedUnfinished;
     }
@@ -72,25 +69,26 @@ final class Killer {
         load.holdBack(PLACED_AT_ONCE
                 * (int) plan.stream().filter(kill -> kill.victim() == KillPlan.Victim.COORDINATOR).count());
         try {
-            carryOut(plan);
+            execute(plan);
         } finally {
             load.holdBackNone();
         }
     }
 
-    private void carryOut(List<KillPlan.Kill> plan) throws IOException, InterruptedException {
+    private void execute(List<KillPlan.Kill> plan) throws IOException, InterruptedException {
         long startedAtNanos = System.nanoTime();
         for (KillPlan.Kill kill : plan) {
             long atNanos = startedAtNanos + TimeUnit.MILLISECONDS.toNanos(kill.atMillis());
-            if (!poll(() -> System.nanoTime() - atNanos >= 0, Long.MAX_VALUE, POLL_NANOS)) {
+            if (!poll(() -> System.nanoTime() - atNanos >= 0, Long.MAX_VALUE)) {
                 return; // no order is in progress: a kill would prove nothing
             }
             switch (kill.victim()) {
                 case GATEWAY -> killGateway();
                 case COORDINATOR -> killCoordinator();
                 case WORKER -> {
-                    stage.workers().killNextAndRestart();
-                    workerKills.incrementAndGet();
+                    ChildProcess worker = shop.workers().get(workerKills.getAndIncrement() % shop.workers().size());
+                    worker.requireAlive();
+                    worker.restart();
                 }
             }
         }
@@ -99,12 +97,24 @@ final class Killer {
     private void killCoordinator() throws IOException, InterruptedException {
         awaitAllNodes();
         int found = awaitUnfinished();
-        stage.coordinator().killAndRestart(recovery, coordinator::leader);
+        ChildProcess node = shop.nodes().get(chooseNode()).process();
+        long killedAtNanos = System.nanoTime();
+        node.kill();
+        recovery.killed(killedAtNanos, System.nanoTime());
+        node.restart();
         unfinishedAtKills.add(found);
         // A machine may be so busy that no new order succeeds in time, so the decision cannot be observed. If there really was no decision,
         // orders stay unfinished, and the run fails because of them.
-        awaitSignOfLife(() -> !recovery.isDown());
-        stage.coordinator().requireAlive();
+        awaitRecovery(() -> !recovery.isDown());
+        shop.requireAlive();
+    }
+
+    /** In a cluster this is the leader, but every third time the next node in turn, whatever its role. */
+    private int chooseNode() throws InterruptedException {
+        int kill = unfinishedAtKills.size();
+        int size = shop.nodes().size();
+        int leader = size == 1 || kill % 3 == 2 ? -1 : coordinator.leader(shop.config().coordinator());
+        return leader < 0 ? kill % size : leader;
     }
 
     /**
@@ -113,23 +123,23 @@ final class Killer {
      */
     private void awaitAllNodes() throws IOException, InterruptedException {
         long startedAtNanos = System.nanoTime();
-        while (!coordinator.areReady(stage.coordinator().urls()) && !loadIsOver.getAsBoolean()
+        while (!coordinator.areReady(shop.config().coordinator()) && !loadIsOver.getAsBoolean()
                 && System.nanoTime() - startedAtNanos < ANSWER_WAIT_NANOS) {
-            stage.coordinator().requireAlive();
+            shop.requireAlive();
             Thread.sleep(Duration.ofNanos(POLL_NANOS));
         }
     }
 
-    private void awaitSignOfLife(BooleanSupplier seen) throws InterruptedException {
+    private void awaitRecovery(BooleanSupplier seen) throws InterruptedException {
         for (long waited = 0; waited < RECOVERY_WAIT_NANOS
-                && !poll(seen, LOOK_NANOS, POLL_NANOS); waited += LOOK_NANOS) {
+                && !poll(seen, LOOK_NANOS); waited += LOOK_NANOS) {
             load.placeAtOnce(PLACED_TO_LOOK);
         }
     }
 
     /**
      * The last number of unfinished transactions that the coordinator reported before the kill: enough, or fewer at the time limit. Normal
-     * orders count too; if the gateway has no room for a burst there are no others.
+     * orders count too; if the gateway is at capacity for a burst there are no others.
      */
     private int awaitUnfinished() throws IOException, InterruptedException {
         long startedAtNanos = System.nanoTime();
@@ -162,7 +172,7 @@ final class Killer {
 
     /** Fails only after a long silence: a busy machine may need time for the work that the last kill has left. */
     private void requireAnswer(long silentNanos) throws IOException {
-        stage.coordinator().requireAlive();
+        shop.requireAlive();
         if (silentNanos >= ANSWER_WAIT_NANOS) {
             throw new IOException("the coordinator has not responded for "
                     + TimeUnit.NANOSECONDS.toSeconds(ANSWER_WAIT_NANOS) + " s");
@@ -171,13 +181,15 @@ final class Killer {
 
     private void killGateway() throws IOException, InterruptedException {
         // Checks that the gateway has not ended by itself, which would otherwise stay unnoticed.
-        stage.gateway().requireAlive();
-        lastWords.collect();
+        shop.gateway().requireAlive();
+        // Its counts are lost with it.
+        faults.add(shop.config().gateway());
         gatewayKills.incrementAndGet();
-        int confirmed = tally.confirmedCount();
-        stage.gateway().killAndRestart();
-        awaitSignOfLife(() -> tally.confirmedCount() > confirmed);
-        stage.gateway().requireAlive();
+        int confirmed = statistics.confirmedCount();
+        shop.gateway().restart();
+        shop.gateway().awaitOutput(ShopConfig.READY);
+        awaitRecovery(() -> statistics.confirmedCount() > confirmed);
+        shop.gateway().requireAlive();
     }
 
     /** The number of unfinished transactions at each kill of the coordinator so far; for all threads. */
@@ -201,13 +213,13 @@ final class Killer {
     }
 
     /** Waits for a condition. Returns whether it became true before the time limit or the end of the load. */
-    private boolean poll(BooleanSupplier condition, long atMostNanos, long everyNanos) throws InterruptedException {
+    private boolean poll(BooleanSupplier condition, long atMostNanos) throws InterruptedException {
         long startedAtNanos = System.nanoTime();
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() - startedAtNanos >= atMostNanos || loadIsOver.getAsBoolean()) {
                 return false;
             }
-            LockSupport.parkNanos(everyNanos);
+            LockSupport.parkNanos(POLL_NANOS);
             if (Thread.interrupted()) {
                 throw new InterruptedException();
             }

@@ -1,6 +1,6 @@
 package io.holdfast.examples.demo;
 
-import io.holdfast.examples.load.Tally;
+import io.holdfast.examples.load.LoadStatistics;
 import java.io.Console;
 import java.io.PrintWriter;
 import java.util.Locale;
@@ -14,23 +14,23 @@ final class Progress implements AutoCloseable {
     private static final int FILE_INTERVAL_SECONDS = 10;
 
     private final PrintWriter out;
-    private final Tally tally;
+    private final LoadStatistics statistics;
     private final IntSupplier kills;
     private final boolean isTerminal;
     private final Thread ticker;
     private final long startedAtNanos = System.nanoTime();
 
-    private Progress(PrintWriter out, Tally tally, IntSupplier kills) {
+    private Progress(PrintWriter out, LoadStatistics statistics, IntSupplier kills) {
         this.out = out;
-        this.tally = tally;
+        this.statistics = statistics;
         this.kills = kills;
         Console console = System.console();
         isTerminal = console != null && console.isTerminal();
         ticker = Thread.ofVirtual().unstarted(this::tick);
     }
 
-    static Progress start(PrintWriter out, Tally tally, IntSupplier kills) {
-        Progress progress = new Progress(out, tally, kills);
+    static Progress start(PrintWriter out, LoadStatistics statistics, IntSupplier kills) {
+        Progress progress = new Progress(out, statistics, kills);
         progress.ticker.start();
         return progress;
     }
@@ -64,8 +64,8 @@ final class Progress implements AutoCloseable {
     private void show() {
         String line = String.format(Locale.ROOT,
                 "%4d s  placed %5d  confirmed %5d  rejected %5d  open %4d  kills %d",
-                TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startedAtNanos), tally.placedCount(),
-                tally.confirmedCount(), tally.rejectedCount(), tally.unknownCount() + tally.unfinishedCount(),
+                TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startedAtNanos), statistics.placedCount(),
+                statistics.confirmedCount(), statistics.rejectedCount(), statistics.unknownCount() + statistics.unfinishedCount(),
                 kills.getAsInt());
         if (isTerminal) {
             out.print(IN_PLACE.formatted(line));

@@ -1,12 +1,11 @@
 package io.holdfast.examples.demo;
 
-import io.holdfast.examples.load.DecisionWatch;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /** Measures from each kill to the first durable decision after it. Thread-safe. */
-final class Recovery implements DecisionWatch {
+final class Recovery  {
     private final List<Long> recoveriesMillis = new ArrayList<>();
     private long killedAtNanos;
     private long goneAtNanos;
@@ -24,8 +23,8 @@ final class Recovery implements DecisionWatch {
         isDown = true;
     }
 
-    @Override
-    public synchronized void decided(long sentAtNanos) {
+    /** A client has seen an order confirmed, which implies a durable decision. */
+    synchronized void decided(long sentAtNanos) {
         // The old process may have answered requests that were sent before it ended.
         if (isDown && sentAtNanos - goneAtNanos >= 0) {
             recoveriesMillis.add(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - killedAtNanos));

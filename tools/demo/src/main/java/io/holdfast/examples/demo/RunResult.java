@@ -3,9 +3,9 @@ package io.holdfast.examples.demo;
 import io.holdfast.api.Operation;
 import io.holdfast.examples.fault.FaultCounts;
 import io.holdfast.examples.fault.FaultKind;
-import io.holdfast.examples.judge.Findings;
-import io.holdfast.examples.judge.SchemaIsolation;
-import io.holdfast.examples.load.Tally;
+import io.holdfast.examples.load.LoadStatistics;
+import io.holdfast.examples.verifier.Findings;
+import io.holdfast.examples.verifier.SchemaIsolation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  * All results of a run.
  *
  * @param settings          the settings of the run
- * @param findings          the findings of the judge
- * @param tally             latencies
+ * @param findings          the findings of the verifier
+ * @param statistics             latencies
  * @param faults            faults of all processes
  * @param unfinishedAtKills the number of unfinished transactions at each kill of the coordinator
  * @param gatewayKills      how often the gateway was killed
@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * @param move              how the move has ended; null without one
  * @param isolation         the separation of the tenants; null without tenants
  */
-record RunResult(DemoSettings settings, Findings findings, Tally tally, Map<FaultKind, FaultCounts.Count> faults,
+record RunResult(DemoSettings settings, Findings findings, LoadStatistics statistics, Map<FaultKind, FaultCounts.Count> faults,
         List<Integer> unfinishedAtKills, int gatewayKills, int workerKills, List<Long> recoveriesMillis,
         int unfinishedAtEnd, @Nullable MoveResult move, @Nullable SchemaIsolation isolation) {
     /** With fewer orders it may be chance that a fault did not occur, or that no compensation was needed. */
@@ -48,7 +48,7 @@ record RunResult(DemoSettings settings, Findings findings, Tally tally, Map<Faul
 
     /** The reasons why the run failed; empty if it succeeded. */
     List<String> failures() {
-        List<String> failures = new ArrayList<>(findings.brokenPromises());
+        List<String> failures = new ArrayList<>(findings.violations());
         Findings.Orders orders = findings.orders();
         if (orders.placed() != settings.orders()) {
             failures.add("placed=" + orders.placed() + ", expected: " + settings.orders());

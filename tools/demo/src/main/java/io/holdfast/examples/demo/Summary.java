@@ -2,8 +2,9 @@ package io.holdfast.examples.demo;
 
 import io.holdfast.api.Operation;
 import io.holdfast.examples.fault.FaultCounts;
-import io.holdfast.examples.judge.Findings;
-import io.holdfast.examples.judge.SchemaIsolation;
+import io.holdfast.examples.verifier.Check;
+import io.holdfast.examples.verifier.Findings;
+import io.holdfast.examples.verifier.SchemaIsolation;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.Locale;
@@ -35,10 +36,10 @@ record Summary(RunResult result, PrintWriter out) {
                         100.0 * reason.getValue() / orders.placed(), describe(reason.getKey())));
         line("orders   %d had an unknown outcome at first, %d of them were resolved", orders.unknown(),
                 orders.unknownResolved());
-        latency("tcc", result.tally().latencyMicros(true));
-        latency("saga", result.tally().latencyMicros(false));
+        latency("tcc", result.statistics().latencyMicros(true));
+        latency("saga", result.statistics().latencyMicros(false));
         line("         Latencies include faults and kills.");
-        long pausedMillis = result.tally().paused().toMillis();
+        long pausedMillis = result.statistics().paused().toMillis();
         if (pausedMillis > 0) {
             line("         They exclude %d ms in which the load paused at %d open orders.", pausedMillis,
                     AutomaticRate.MAX_OPEN_ORDERS);
@@ -100,12 +101,12 @@ record Summary(RunResult result, PrintWriter out) {
     }
 
     private void safety() {
-        Findings.Safety safety = result.findings().safety();
-        line("safety   orders: %d lost, %d duplicated, %d phantom, %d partially confirmed", safety.lost(),
-                safety.duplicated(), safety.phantom(), safety.mixedDecisions());
-        line("safety   money: %d cents of drift, %d cents left frozen", safety.moneyDriftCent(),
-                safety.frozenLeftCent());
-        line("safety   resources: %d oversold, %d reservations left", safety.oversold(), safety.reservationsLeft());
+        Findings findings = result.findings();
+        line("safety   orders: %d lost, %d duplicated, %d phantom, %d partially confirmed", findings.count(Check.LOST),
+                findings.count(Check.DUPLICATED), findings.count(Check.PHANTOM), findings.count(Check.MIXED));
+        line("safety   money: %d cents of drift, %d cents left frozen", findings.count(Check.MONEY_DRIFT),
+                findings.count(Check.FROZEN_LEFT));
+        line("safety   resources: %d oversold, %d reservations left", findings.count(Check.OVERSOLD), findings.count(Check.RESERVATIONS_LEFT));
         MoveResult move = result.move();
         if (move != null) {
             line("move     at %s after %d traffic changes (slowest: %d ms) and %d automatic rollbacks", move.step(),

@@ -3,7 +3,7 @@ package io.holdfast.examples.fault;
 import java.util.Arrays;
 import java.util.Locale;
 
-/** Intentional bugs that test whether the judge finds them. */
+/** Intentional bugs that test whether the verifier finds them. */
 public enum PlantedBug {
     /** None. */
     NONE,

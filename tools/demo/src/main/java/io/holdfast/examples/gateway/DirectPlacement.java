@@ -6,7 +6,7 @@ import io.holdfast.examples.rest.Reply;
 import java.util.Optional;
 
 /** Uses one coordinator. The client chooses the kind of transaction. */
-record DirectPlacement(Catalogue catalogue, PatientCoordinator coordinator, OrderFlow tcc, OrderFlow saga,
+record DirectPlacement(Catalogue catalogue, RetryingCoordinator coordinator, OrderFlow tcc, OrderFlow saga,
         OrderFlow mixed)
         implements
             Placement {

@@ -7,6 +7,7 @@ import com.linecorp.armeria.common.HttpStatus;
 import com.linecorp.armeria.common.MediaType;
 import com.linecorp.armeria.server.Server;
 import io.holdfast.examples.fault.FaultCounts;
+import io.holdfast.examples.journal.OrderStatus;
 import io.holdfast.examples.market.Catalogue;
 import io.holdfast.examples.market.OrderRequest;
 import io.holdfast.examples.participant.Replies;
@@ -27,7 +28,7 @@ import java.util.function.Predicate;
  *
  * Both answer {@code {"requestId","gid","outcome","reason"}}: 200 and {@code CONFIRMED}; 409 and {@code REJECTED} to the POST, 200 to the
  * GET; 504 and {@code UNKNOWN} to the POST, 202 to the GET, if the outcome is not known yet. The GET answers 404 if the request never
- * became an order. The POST answers 503 if there is no room and nothing was done, and 400 to an invalid order.
+ * became an order. The POST answers 503 if the gateway is at capacity and nothing was done, and 400 to an invalid order.
  */
 final class GatewayServer {
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -35,13 +36,13 @@ final class GatewayServer {
     /** A second. All customers share one connection, and each resets its stream when it has waited for too long. */
     private static final int MOST_RESETS = 10_000;
 
-    private final OrderDesk desk;
+    private final OrderIntake intake;
     private final Catalogue catalogue;
     private final FaultCounts counts;
     private final Predicate<Tenant> isServed;
 
-    GatewayServer(OrderDesk desk, Catalogue catalogue, FaultCounts counts, Predicate<Tenant> isServed) {
-        this.desk = desk;
+    GatewayServer(OrderIntake intake, Catalogue catalogue, FaultCounts counts, Predicate<Tenant> isServed) {
+        this.intake = intake;
         this.catalogue = catalogue;
         this.counts = counts;
         this.isServed = isServed;
@@ -74,9 +75,9 @@ final class GatewayServer {
         if (!catalogue.hasSku(request.skuId())) {
             return done(error(HttpStatus.BAD_REQUEST, "invalid", "skuId=" + request.skuId() + " is not on sale"));
         }
-        return desk.place(request).map(outcome -> outcome.thenApply(known -> placed(request.requestId(), known)))
+        return intake.place(request).map(outcome -> outcome.thenApply(known -> placed(request.requestId(), known)))
                 .orElseGet(() -> done(error(HttpStatus.SERVICE_UNAVAILABLE, "overloaded",
-                        desk.roomSize() + " orders are in progress; this order was not accepted")));
+                        intake.concurrencyLimit() + " orders are in progress; this order was not accepted")));
     }
 
     private void requireTenant(String requestId) {
@@ -87,7 +88,7 @@ final class GatewayServer {
     }
 
     private static HttpResponse placed(String requestId, Outcome outcome) {
-        return reply(requestId, outcome, switch (outcome.told()) {
+        return reply(requestId, outcome, switch (outcome.status()) {
             case CONFIRMED -> HttpStatus.OK;
             case REJECTED -> HttpStatus.CONFLICT;
             // Not 503, which means that nothing was done.
@@ -102,14 +103,14 @@ final class GatewayServer {
         } catch (IllegalArgumentException e) {
             return done(error(HttpStatus.BAD_REQUEST, "invalid", String.valueOf(e.getMessage())));
         }
-        return desk.lookUp(requestId).thenApply(outcome -> outcome.map(known -> found(requestId, known))
+        return intake.lookUp(requestId).thenApply(outcome -> outcome.map(known -> found(requestId, known))
                 .orElseGet(() -> error(HttpStatus.NOT_FOUND, "not_found",
                         "no order exists for requestId=" + requestId)));
     }
 
     private static HttpResponse found(String requestId, Outcome outcome) {
         return reply(requestId, outcome,
-                outcome.told() == Outcome.Told.UNKNOWN ? HttpStatus.ACCEPTED : HttpStatus.OK);
+                outcome.status() == OrderStatus.UNKNOWN ? HttpStatus.ACCEPTED : HttpStatus.OK);
     }
 
     private static CompletableFuture<HttpResponse> done(HttpResponse response) {
@@ -117,8 +118,8 @@ final class GatewayServer {
     }
 
     private static HttpResponse reply(String requestId, Outcome outcome, HttpStatus status) {
-        ObjectNode body = JSON.createObjectNode().put("requestId", requestId).put("gid", OrderDesk.gidOf(requestId))
-                .put("outcome", outcome.told().name()).put("reason", outcome.reason());
+        ObjectNode body = JSON.createObjectNode().put("requestId", requestId).put("gid", OrderIntake.gidOf(requestId))
+                .put("outcome", outcome.status().name()).put("reason", outcome.reason());
         return HttpResponse.of(status, MediaType.JSON_UTF_8, body.toString());
     }
 

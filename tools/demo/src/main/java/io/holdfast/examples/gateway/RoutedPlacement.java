@@ -43,7 +43,7 @@ final class RoutedPlacement implements Placement {
     }
 
     private static Told told(Outcome outcome) {
-        return switch (outcome.told()) {
+        return switch (outcome.status()) {
             case CONFIRMED -> Told.committed();
             case REJECTED -> Told.rejected(outcome.reason());
             case UNKNOWN -> Told.unknown();

@@ -1,6 +1,6 @@
 package io.holdfast.examples.gateway;
 
-import io.holdfast.examples.dtm.SagaStep;
+import io.holdfast.examples.journal.OrderStatus;
 import io.holdfast.examples.market.OrderMode;
 import io.holdfast.examples.participant.MallService;
 import io.holdfast.examples.participant.OrderTicket;
@@ -22,11 +22,11 @@ final class SagaFlow implements OrderFlow {
         Reply await(String gid, Duration atMost) throws InterruptedException;
     }
 
-    private final PatientCoordinator coordinator;
+    private final RetryingCoordinator coordinator;
     private final Ends ends;
     private final Services services;
 
-    SagaFlow(PatientCoordinator coordinator, Ends ends, Services services) {
+    SagaFlow(RetryingCoordinator coordinator, Ends ends, Services services) {
         this.coordinator = coordinator;
         this.ends = ends;
         this.services = services;
@@ -42,32 +42,32 @@ final class SagaFlow implements OrderFlow {
         return run(gid, steps(ticket, OrderMode.MIXED));
     }
 
-    private Outcome run(String gid, List<SagaStep> steps) throws InterruptedException {
+    private Outcome run(String gid, List<DtmSagas.Step> steps) throws InterruptedException {
         return coordinator.submitSaga(gid, steps) instanceof Reply.State
                 ? awaitEnd(gid)
                 : Outcome.unknown("no_answer_to_submit");
     }
 
-    private List<SagaStep> steps(OrderTicket ticket, OrderMode kind) {
+    private List<DtmSagas.Step> steps(OrderTicket ticket, OrderMode kind) {
         String payload = ticket.toJson();
         return Services.route(ticket).stream().map(service -> kind == OrderMode.MIXED && service == MallService.STOCK
-                ? new SagaStep(services.url(service, NestedTcc.ACTION_PATH),
+                ? new DtmSagas.Step(services.url(service, NestedTcc.ACTION_PATH),
                         services.url(service, NestedTcc.COMPENSATION_PATH), payload)
-                : new SagaStep(services.url(service, service.action()),
+                : new DtmSagas.Step(services.url(service, service.action()),
                         services.url(service, service.compensation()), payload))
                 .toList();
     }
 
     private Outcome awaitEnd(String gid) throws InterruptedException {
         long giveUpAtNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
-        Pause pause = new Pause(FIRST_PAUSE_MILLIS, LONGEST_PAUSE_MILLIS, PATIENCE_SECONDS);
+        Backoff backoff = new Backoff(FIRST_PAUSE_MILLIS, LONGEST_PAUSE_MILLIS, PATIENCE_SECONDS);
         while (System.nanoTime() - giveUpAtNanos < 0) {
             if (ends.await(gid, ONE_WAIT) instanceof Reply.State state) {
                 Outcome outcome = Outcome.of(state);
-                if (outcome.told() != Outcome.Told.UNKNOWN) {
+                if (outcome.status() != OrderStatus.UNKNOWN) {
                     return outcome;
                 }
-            } else if (!pause.goOn()) {
+            } else if (!backoff.pause()) {
                 break;
             }
         }

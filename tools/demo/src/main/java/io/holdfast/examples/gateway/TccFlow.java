@@ -8,20 +8,19 @@ import io.holdfast.examples.rest.Reply;
 import io.holdfast.router.NotBegun;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 
 /** Places an order as a TCC over the native interface: begins with all branches, calls each Try, decides. */
 final class TccFlow implements OrderFlow {
-    private final PatientCoordinator coordinator;
-    private final TryCaller participants;
+    private final RetryingCoordinator coordinator;
     private final Services services;
     private final PlantedBug plant;
     private final boolean isRouted;
 
     /** @param isRouted whether an order that this coordinator does not begin can go elsewhere */
-    TccFlow(PatientCoordinator coordinator, TryCaller participants, Services services, PlantedBug plant,
+    TccFlow(RetryingCoordinator coordinator,  Services services, PlantedBug plant,
             boolean isRouted) {
         this.coordinator = coordinator;
-        this.participants = participants;
         this.services = services;
         this.plant = plant;
         this.isRouted = isRouted;
@@ -49,16 +48,10 @@ final class TccFlow implements OrderFlow {
     private Outcome tryAndDecide(String gid, OrderTicket ticket) throws InterruptedException {
         String payload = ticket.toJson();
         for (MallService service : Services.route(ticket)) {
-            switch (participants.call(services.url(service, MallService.TRY), gid, service.branchId(), payload)) {
-                case TryAnswer.Held _ -> {
-                    // continue with the next branch
-                }
-                case TryAnswer.Rejected(String reason) -> {
-                    return decided(gid, coordinator.cancel(gid, reason));
-                }
-                case TryAnswer.Unknown _ -> {
-                    return decided(gid, coordinator.cancel(gid, "no_answer_to_try"));
-                }
+            Optional<String> refusal = TryCaller.call(services.url(service, MallService.TRY), gid, service.branchId(),
+                    payload);
+            if (refusal.isPresent()) {
+                return decided(gid, coordinator.cancel(gid, refusal.get()));
             }
         }
         return decided(gid, coordinator.confirm(gid));

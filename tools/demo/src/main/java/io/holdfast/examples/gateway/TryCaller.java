@@ -1,13 +1,13 @@
 package io.holdfast.examples.gateway;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.holdfast.examples.rest.RestClient;
 import java.io.IOException;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
+import java.util.Optional;
 
 /** Calls Try at a participant, with several attempts under the same ids. Thread-safe. */
 final class TryCaller {
@@ -18,42 +18,28 @@ final class TryCaller {
     private static final int CONFLICT = 409;
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    private final HttpClient http;
-
-    TryCaller(HttpClient http) {
-        this.http = http;
+    private TryCaller() {
     }
 
-    TryAnswer call(URI tryUrl, String gid, String branchId, String body) throws InterruptedException {
+    /** Returns why the transaction has to be cancelled; empty if the Try has succeeded. */
+    static Optional<String> call(URI tryUrl, String gid, String branchId, String body) throws InterruptedException {
         URI url = URI.create(tryUrl + "?gid=" + gid + "&trans_type=tcc&branch_id=" + branchId + "&op=try");
         HttpRequest request = HttpRequest.newBuilder(url).timeout(ANSWER_WAIT)
                 .header("Content-Type", "application/json").POST(HttpRequest.BodyPublishers.ofString(body)).build();
-        TryAnswer answer = send(request);
-        for (int attempt = 2; attempt <= ATTEMPTS && answer instanceof TryAnswer.Unknown; attempt++) {
-            Thread.sleep(PAUSE_MILLIS * attempt);
-            answer = send(request);
+        for (int attempt = 1; attempt <= ATTEMPTS; attempt++) {
+            Thread.sleep(attempt == 1 ? 0 : PAUSE_MILLIS * attempt);
+            try {
+                HttpResponse<String> response = RestClient.HTTP.send(request, HttpResponse.BodyHandlers.ofString());
+                if (response.statusCode() == OK) {
+                    return Optional.empty();
+                }
+                if (response.statusCode() == CONFLICT) {
+                    return Optional.of(JSON.readTree(response.body()).path("message").asText("no_reason_given"));
+                }
+            } catch (IOException e) {
+                // The outcome is unknown, and repeating the call is safe.
+            }
         }
-        return answer;
-    }
-
-    private TryAnswer send(HttpRequest request) throws InterruptedException {
-        try {
-            HttpResponse<String> response = http.send(request, HttpResponse.BodyHandlers.ofString());
-            return switch (response.statusCode()) {
-                case OK -> new TryAnswer.Held();
-                case CONFLICT -> new TryAnswer.Rejected(reason(response.body()));
-                default -> new TryAnswer.Unknown();
-            };
-        } catch (IOException e) {
-            return new TryAnswer.Unknown();
-        }
-    }
-
-    private static String reason(String body) {
-        try {
-            return JSON.readTree(body).path("message").asText("no_reason_given");
-        } catch (JsonProcessingException e) {
-            return "no_reason_given";
-        }
+        return Optional.of("no_answer_to_try");
     }
 }

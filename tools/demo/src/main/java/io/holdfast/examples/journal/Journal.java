@@ -20,7 +20,7 @@ public final class Journal {
      * @param first the first outcome that the client saw
      * @param last  the last outcome that it saw
      */
-    public record Entry(OrderTicket asked, Told first, Told last, String reason) {}
+    public record Entry(OrderTicket asked, OrderStatus first, OrderStatus last, String reason) {}
 
     private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -54,13 +54,13 @@ public final class Journal {
                 if (asked == null) {
                     throw new IOException("the journal has no order details for request " + line.requestId());
                 }
-                byRequest.put(line.requestId(), new Entry(asked, Told.UNKNOWN, Told.UNKNOWN, ""));
+                byRequest.put(line.requestId(), new Entry(asked, OrderStatus.UNKNOWN, OrderStatus.UNKNOWN, ""));
             }
-            case TOLD -> byRequest.put(line.requestId(),
-                    new Entry(require(before, line).asked(), line.told(), line.told(), line.reason()));
+            case RESPONDED -> byRequest.put(line.requestId(),
+                    new Entry(require(before, line).asked(), line.status(), line.status(), line.reason()));
             case RESOLVED -> {
-                Entry told = require(before, line);
-                byRequest.put(line.requestId(), new Entry(told.asked(), told.first(), line.told(), line.reason()));
+                Entry status = require(before, line);
+                byRequest.put(line.requestId(), new Entry(status.asked(), status.first(), line.status(), line.reason()));
             }
         }
     }

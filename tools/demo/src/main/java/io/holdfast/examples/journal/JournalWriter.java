@@ -23,18 +23,18 @@ public final class JournalWriter implements AutoCloseable {
 
     /** Records that a request is about to be sent, with its contents, expected price and merchant. */
     public void placed(OrderTicket asked) {
-        append(new JournalLine(JournalLine.Event.PLACED, asked.requestId(), Told.UNKNOWN, "", asked,
+        append(new JournalLine(JournalLine.Event.PLACED, asked.requestId(), OrderStatus.UNKNOWN, "", asked,
                 System.currentTimeMillis()));
     }
 
     /** Records the outcome that the client saw. */
-    public void told(String requestId, Told told, String reason) {
-        append(new JournalLine(JournalLine.Event.TOLD, requestId, told, reason, null, System.currentTimeMillis()));
+    public void responded(String requestId, OrderStatus status, String reason) {
+        append(new JournalLine(JournalLine.Event.RESPONDED, requestId, status, reason, null, System.currentTimeMillis()));
     }
 
     /** Records the outcome that the client found out later. */
-    public void resolved(String requestId, Told told, String reason) {
-        append(new JournalLine(JournalLine.Event.RESOLVED, requestId, told, reason, null, System.currentTimeMillis()));
+    public void resolved(String requestId, OrderStatus status, String reason) {
+        append(new JournalLine(JournalLine.Event.RESOLVED, requestId, status, reason, null, System.currentTimeMillis()));
     }
 
     @Override

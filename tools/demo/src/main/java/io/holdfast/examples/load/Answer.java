@@ -1,19 +1,19 @@
 package io.holdfast.examples.load;
 
-import io.holdfast.examples.journal.Told;
+import io.holdfast.examples.journal.OrderStatus;
 
 /** The answer of the gateway, or its absence. */
 sealed interface Answer {
     /**
      * The final outcome.
      *
-     * @param told   {@link Told#CONFIRMED} or {@link Told#REJECTED}
+     * @param status   {@link OrderStatus#CONFIRMED} or {@link OrderStatus#REJECTED}
      * @param reason why it was rejected, else empty
      */
-    record Known(Told told, String reason) implements Answer {}
+    record Known(OrderStatus status, String reason) implements Answer {}
 
     /**
-     * This request was not carried out: the gateway has no room, or could not be reached.
+     * This request was not carried out: the gateway is at capacity, or could not be reached.
      *
      * @param reason which of the two
      */

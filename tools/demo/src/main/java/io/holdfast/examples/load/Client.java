@@ -1,11 +1,12 @@
 package io.holdfast.examples.load;
 
-import io.holdfast.examples.gateway.Pause;
+import io.holdfast.examples.gateway.Backoff;
 import io.holdfast.examples.journal.JournalWriter;
-import io.holdfast.examples.journal.Told;
+import io.holdfast.examples.journal.OrderStatus;
 import io.holdfast.examples.market.Catalogue;
 import io.holdfast.examples.market.OrderRequest;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongConsumer;
 
 /**
  * A customer. It sends an order, repeats it without an answer, and then queries its outcome. It records only the outcomes that it saw.
@@ -26,55 +27,55 @@ final class Client {
     private final Catalogue catalogue;
     private final GatewayClient gateway;
     private final JournalWriter journal;
-    private final Tally tally;
-    private final DecisionWatch watch;
+    private final LoadStatistics statistics;
+    private final LongConsumer watch;
 
     /**
      * @param catalogue the prices and merchants that the client sees
-     * @param watch     is notified of every confirmed order
+     * @param watch     receives the {@link System#nanoTime} at which each confirmed order was first sent
      */
-    Client(Catalogue catalogue, GatewayClient gateway, JournalWriter journal, Tally tally, DecisionWatch watch) {
+    Client(Catalogue catalogue, GatewayClient gateway, JournalWriter journal, LoadStatistics statistics, LongConsumer watch) {
         this.catalogue = catalogue;
         this.gateway = gateway;
         this.journal = journal;
-        this.tally = tally;
+        this.statistics = statistics;
         this.watch = watch;
     }
 
     /** @param dueAtNanos the planned time of the order, from which its latency counts */
     void buy(OrderRequest order, long dueAtNanos) throws InterruptedException {
         journal.placed(catalogue.ticket(order));
-        tally.placed();
+        statistics.placed();
         switch (place(order)) {
-            case Answer.Known(Told told, String reason) -> tell(order, told, reason, dueAtNanos);
-            case Answer.NotTaken(String reason) -> tell(order, Told.REJECTED, reason, dueAtNanos);
-            case Answer.Missing _ -> tell(order, Told.REJECTED, "no_such_address", dueAtNanos);
+            case Answer.Known(OrderStatus status, String reason) -> tell(order, status, reason, dueAtNanos);
+            case Answer.NotTaken(String reason) -> tell(order, OrderStatus.REJECTED, reason, dueAtNanos);
+            case Answer.Missing _ -> tell(order, OrderStatus.REJECTED, "no_such_address", dueAtNanos);
             case Answer.Unknown(String reason) -> {
-                tell(order, Told.UNKNOWN, reason, dueAtNanos);
+                tell(order, OrderStatus.UNKNOWN, reason, dueAtNanos);
                 resolve(order.requestId());
             }
         }
     }
 
-    private void tell(OrderRequest order, Told told, String reason, long dueAtNanos) {
-        journal.told(order.requestId(), told, reason);
-        tally.told(order.mode(), told, System.nanoTime() - dueAtNanos);
+    private void tell(OrderRequest order, OrderStatus status, String reason, long dueAtNanos) {
+        journal.responded(order.requestId(), status, reason);
+        statistics.responded(order.mode(), status, System.nanoTime() - dueAtNanos);
     }
 
     private Answer place(OrderRequest order) throws InterruptedException {
         long firstSentAtNanos = System.nanoTime();
         Answer answer = gateway.place(order);
-        // If nothing was accepted, the client does not retry: retries would triple the load just when there is no room. A request that may
+        // If nothing was accepted, the client does not retry: retries would triple the load just when the gateway is at capacity. A request that may
         // have been accepted is sent again.
         boolean mayBeUnderWay = answer instanceof Answer.Unknown;
         for (int attempt = 2; mayBeUnderWay && attempt <= ATTEMPTS && !(answer instanceof Answer.Known); attempt++) {
             Thread.sleep(RETRY_PAUSE_MILLIS * (attempt - 1));
             answer = gateway.place(order);
         }
-        if (answer instanceof Answer.Known(Told told, String _)) {
-            if (told == Told.CONFIRMED) {
+        if (answer instanceof Answer.Known(OrderStatus status, String _)) {
+            if (status == OrderStatus.CONFIRMED) {
                 // The time of the first attempt, because that one may have led to the decision.
-                watch.decided(firstSentAtNanos);
+                watch.accept(firstSentAtNanos);
             }
             return answer;
         }
@@ -84,27 +85,27 @@ final class Client {
 
     private void resolve(String requestId) throws InterruptedException {
         long missingSinceNanos = System.nanoTime();
-        Pause pause = new Pause(FIRST_PAUSE_MILLIS, LONGEST_PAUSE_MILLIS, RESOLVE_SECONDS);
+        Backoff backoff = new Backoff(FIRST_PAUSE_MILLIS, LONGEST_PAUSE_MILLIS, RESOLVE_SECONDS);
         do {
             switch (gateway.lookUp(requestId)) {
-                case Answer.Known(Told told, String reason) -> {
-                    resolved(requestId, told, reason);
+                case Answer.Known(OrderStatus status, String reason) -> {
+                    resolved(requestId, status, reason);
                     return;
                 }
                 case Answer.Missing _ -> {
                     if (System.nanoTime() - missingSinceNanos >= BELIEVED_AFTER_NANOS) {
-                        resolved(requestId, Told.REJECTED, "never_begun");
+                        resolved(requestId, OrderStatus.REJECTED, "never_begun");
                         return;
                     }
                 }
                 case Answer.NotTaken _ -> missingSinceNanos = System.nanoTime();
                 case Answer.Unknown _ -> missingSinceNanos = System.nanoTime();
             }
-        } while (pause.goOn());
+        } while (backoff.pause());
     }
 
-    private void resolved(String requestId, Told told, String reason) {
-        journal.resolved(requestId, told, reason);
-        tally.resolved(told);
+    private void resolved(String requestId, OrderStatus status, String reason) {
+        journal.resolved(requestId, status, reason);
+        statistics.resolved(status);
     }
 }

@@ -11,7 +11,7 @@ import com.linecorp.armeria.common.HttpMethod;
 import com.linecorp.armeria.common.HttpRequest;
 import com.linecorp.armeria.common.HttpResponse;
 import com.linecorp.armeria.common.MediaType;
-import io.holdfast.examples.journal.Told;
+import io.holdfast.examples.journal.OrderStatus;
 import io.holdfast.examples.market.OrderRequest;
 import java.net.URI;
 import java.time.Duration;
@@ -86,8 +86,8 @@ public final class GatewayClient implements AutoCloseable {
     private static Answer known(JsonNode body) {
         String reason = body.path("reason").asText();
         return switch (body.path("outcome").asText()) {
-            case "CONFIRMED" -> new Answer.Known(Told.CONFIRMED, reason);
-            case "REJECTED" -> new Answer.Known(Told.REJECTED, reason);
+            case "CONFIRMED" -> new Answer.Known(OrderStatus.CONFIRMED, reason);
+            case "REJECTED" -> new Answer.Known(OrderStatus.REJECTED, reason);
             default -> new Answer.Unknown("no_outcome");
         };
     }

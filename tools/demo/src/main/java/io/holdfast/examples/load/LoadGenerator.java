@@ -9,6 +9,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,7 +21,7 @@ public final class LoadGenerator {
 
     private final Market market;
     private final Client client;
-    private final Tally tally;
+    private final LoadStatistics statistics;
     private final int orders;
     private final long intervalNanos;
     private final AtomicInteger begun = new AtomicInteger();
@@ -31,15 +32,15 @@ public final class LoadGenerator {
     private volatile int maxOpen = Integer.MAX_VALUE;
 
     /**
-     * @param watch         is notified of every confirmed order
+     * @param watch         receives the {@link System#nanoTime} at which each confirmed order was first sent
      * @param orders        how many orders to place
      * @param ratePerSecond the number of orders per second
      */
-    public LoadGenerator(Market market, GatewayClient gateway, JournalWriter journal, Tally tally, DecisionWatch watch,
+    public LoadGenerator(Market market, GatewayClient gateway, JournalWriter journal, LoadStatistics statistics, LongConsumer watch,
             int orders, int ratePerSecond) {
         this.market = market;
-        this.client = new Client(market.catalogue(), gateway, journal, tally, watch);
-        this.tally = tally;
+        this.client = new Client(market.catalogue(), gateway, journal, statistics, watch);
+        this.statistics = statistics;
         this.orders = orders;
         this.intervalNanos = TimeUnit.SECONDS.toNanos(1) / ratePerSecond;
     }
@@ -116,7 +117,7 @@ public final class LoadGenerator {
             long beforeNanos = System.nanoTime();
             TimeUnit.NANOSECONDS.sleep(LONGEST_PARK_NANOS);
             long sleptNanos = System.nanoTime() - beforeNanos;
-            tally.addPause(sleptNanos);
+            statistics.addPause(sleptNanos);
             pausedNanos += sleptNanos;
         }
         return pausedNanos;

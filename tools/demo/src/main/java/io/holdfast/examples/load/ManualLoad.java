@@ -23,7 +23,7 @@ public final class ManualLoad implements AutoCloseable {
 
     public ManualLoad(Market market, GatewayClient gateway, JournalWriter journal) {
         this.market = market;
-        this.client = new Client(market.catalogue(), gateway, journal, new Tally(), sentAtNanos -> {
+        this.client = new Client(market.catalogue(), gateway, journal, new LoadStatistics(), sentAtNanos -> {
         });
     }
 

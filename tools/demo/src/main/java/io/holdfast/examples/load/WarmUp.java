@@ -1,7 +1,7 @@
 package io.holdfast.examples.load;
 
 import io.holdfast.examples.fault.FaultPlan;
-import io.holdfast.examples.gateway.Pause;
+import io.holdfast.examples.gateway.Backoff;
 import io.holdfast.examples.market.Market;
 import io.holdfast.examples.market.OrderRequest;
 import java.util.concurrent.ExecutorService;
@@ -12,7 +12,7 @@ import java.util.function.IntConsumer;
 /**
  * Makes all processes load their classes and compile the important code before the measurement: an open loop would otherwise build a queue
  * in front of cold virtual machines. The buyers have no money, so every order is rejected and leaves no effect. Most requests are refused
- * by the gateway itself, because refusals must be fast when there is no room.
+ * by the gateway itself, because refusals must be fast when the gateway is at capacity.
  */
 public final class WarmUp {
     private static final int AT_ONCE = 4;
@@ -36,11 +36,11 @@ public final class WarmUp {
      * @return the orders per second of the second half, which runs on warm code
      */
     public double run() {
-        int half = Market.HOPELESS_ORDERS / 2;
-        inParallel(half, i -> place(market.hopelessOrder(i)));
+        int half = Market.UNFUNDED_ORDERS / 2;
+        inParallel(half, i -> place(market.unfundedOrder(i)));
         inParallel(REFUSALS, i -> beRefused(market.impossibleOrder(i)));
         long startedAtNanos = System.nanoTime();
-        inParallel(half, i -> place(market.hopelessOrder(half + i)));
+        inParallel(half, i -> place(market.unfundedOrder(half + i)));
         return (double) TimeUnit.SECONDS.toNanos(half) / (System.nanoTime() - startedAtNanos);
     }
 
@@ -63,8 +63,8 @@ public final class WarmUp {
 
     private void place(OrderRequest order) {
         try {
-            Pause pause = new Pause(FIRST_PAUSE_MILLIS, LONGEST_PAUSE_MILLIS, END_SECONDS);
-            while (!(gateway.place(order) instanceof Answer.Known) && pause.goOn()) {
+            Backoff backoff = new Backoff(FIRST_PAUSE_MILLIS, LONGEST_PAUSE_MILLIS, END_SECONDS);
+            while (!(gateway.place(order) instanceof Answer.Known) && backoff.pause()) {
                 // sent again after each pause
             }
         } catch (InterruptedException e) {

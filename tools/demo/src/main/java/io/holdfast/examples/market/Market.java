@@ -13,13 +13,13 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Market {
     /** Orders that are placed before the clock starts. */
-    public static final int HOPELESS_ORDERS = 120;
+    public static final int UNFUNDED_ORDERS = 120;
     public static final List<OrderMode> DEFAULT_KINDS = List.of(OrderMode.TCC, OrderMode.SAGA);
 
     static final int RICH_USERS = 200;
     static final int POOR_USERS = 12;
     static final long FIRST_POOR = 1_001;
-    private static final long FIRST_PENNILESS = 9_001;
+    private static final long FIRST_UNFUNDED = 9_001;
     private static final int POOR_ORDERS_PERMILLE = 80;
     private static final int HOT_ORDERS_PERMILLE = 300;
     private static final int COUPON_ORDERS_PERMILLE = 200;
@@ -82,20 +82,20 @@ public final class Market {
     }
 
     /** An order that must be rejected for lack of money, with an id that meets no faults. */
-    public OrderRequest hopelessOrder(int index) {
-        return new OrderRequest(tenant(index).prefix() + FaultPlan.UNDISTURBED + index, penniless(index),
+    public OrderRequest unfundedOrder(int index) {
+        return new OrderRequest(tenant(index).prefix() + FaultPlan.UNDISTURBED + index, unfundedUser(index),
                 Catalogue.HOT_SKUS + 1, 1, null,
                 mode(index));
     }
 
     /** An order for unknown goods: the gateway refuses it by itself, and calls no other service. */
     public OrderRequest impossibleOrder(int index) {
-        return new OrderRequest(FaultPlan.UNDISTURBED + "impossible-" + index, penniless(0), Long.MAX_VALUE, 1, null,
+        return new OrderRequest(FaultPlan.UNDISTURBED + "impossible-" + index, unfundedUser(0), Long.MAX_VALUE, 1, null,
                 mode(index));
     }
 
-    static long penniless(int index) {
-        return FIRST_PENNILESS + index;
+    static long unfundedUser(int index) {
+        return FIRST_UNFUNDED + index;
     }
 
     /** Every coupon of a tenant with its owner. */

@@ -1,10 +1,10 @@
 package io.holdfast.examples.market;
 
-import io.holdfast.examples.coupon.CouponTables;
+import io.holdfast.examples.coupon.CouponService;
 import io.holdfast.examples.participant.OrderTicket;
-import io.holdfast.examples.pay.PayTables;
+import io.holdfast.examples.pay.PayService;
 import io.holdfast.examples.stock.RedisStock;
-import io.holdfast.examples.stock.StockTables;
+import io.holdfast.examples.stock.StockService;
 import io.holdfast.examples.tenant.Tenant;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -22,18 +22,18 @@ public final class OpeningStock {
     public static void openAccounts(Market market, Tenant tenant, Connection pay) throws SQLException {
         pay.setAutoCommit(false);
         for (int i = 1; i <= Market.RICH_USERS; i++) {
-            PayTables.open(pay, OrderTicket.account(i), "user", RICH_CENT);
+            PayService.open(pay, OrderTicket.account(i), "user", RICH_CENT);
         }
         for (int i = 0; i < Market.POOR_USERS; i++) {
-            PayTables.open(pay, OrderTicket.account(Market.FIRST_POOR + i), "user", POOR_CENT);
+            PayService.open(pay, OrderTicket.account(Market.FIRST_POOR + i), "user", POOR_CENT);
         }
-        for (int i = 0; i < Market.HOPELESS_ORDERS; i++) {
+        for (int i = 0; i < Market.UNFUNDED_ORDERS; i++) {
             if (market.tenant(i).equals(tenant)) {
-                PayTables.open(pay, OrderTicket.account(Market.penniless(i)), "user", 0);
+                PayService.open(pay, OrderTicket.account(Market.unfundedUser(i)), "user", 0);
             }
         }
         for (int i = 0; i < Catalogue.MERCHANTS; i++) {
-            PayTables.open(pay, market.catalogue().merchant(i), "merchant", 0);
+            PayService.open(pay, market.catalogue().merchant(i), "merchant", 0);
         }
         pay.commit();
     }
@@ -43,7 +43,7 @@ public final class OpeningStock {
         Catalogue catalogue = market.catalogue();
         stock.setAutoCommit(false);
         for (long skuId : catalogue.skus().toArray()) {
-            StockTables.putOnSale(stock, tenant, skuId, catalogue.merchant(skuId), catalogue.isHot(skuId),
+            StockService.putOnSale(stock, tenant, skuId, catalogue.merchant(skuId), catalogue.isHot(skuId),
                     catalogue.initialQty(skuId));
         }
         stock.commit();
@@ -67,7 +67,7 @@ public final class OpeningStock {
         Catalogue catalogue = larger.catalogue();
         for (Tenant tenant : larger.tenants()) {
             for (long skuId : catalogue.skus().filter(catalogue::isHot).toArray()) {
-                StockTables.restock(stock, tenant, skuId, catalogue.initialQty(skuId));
+                StockService.restock(stock, tenant, skuId, catalogue.initialQty(skuId));
             }
             Map<String, Long> owners = larger.couponOwners(tenant);
             owners.keySet().removeAll(provisioned.couponOwners(tenant).keySet());
@@ -79,7 +79,7 @@ public final class OpeningStock {
             throws SQLException {
         coupon.setAutoCommit(false);
         for (Map.Entry<String, Long> owned : owners.entrySet()) {
-            CouponTables.issue(coupon, tenant, owned.getKey(), owned.getValue(),
+            CouponService.issue(coupon, tenant, owned.getKey(), owned.getValue(),
                     market.catalogue().faceCent(owned.getKey()));
         }
         coupon.commit();

@@ -1,12 +1,12 @@
 package io.holdfast.examples.market;
 
-import io.holdfast.examples.coupon.CouponTables;
-import io.holdfast.examples.order.OrderTables;
+import io.holdfast.examples.coupon.CouponService;
+import io.holdfast.examples.order.OrderService;
 import io.holdfast.examples.participant.BranchFence;
 import io.holdfast.examples.participant.Databases;
 import io.holdfast.examples.participant.MallService;
-import io.holdfast.examples.pay.PayTables;
-import io.holdfast.examples.stock.StockTables;
+import io.holdfast.examples.pay.PayService;
+import io.holdfast.examples.stock.StockService;
 import io.holdfast.examples.tenant.SqlUsers;
 import io.holdfast.examples.tenant.Tenant;
 import io.holdfast.fence.Dialect;
@@ -55,17 +55,17 @@ public final class Provisioning {
     private static void fill(MallService service, Connection connection, Dialect dialect, Market market, Tenant tenant)
             throws SQLException {
         switch (service) {
-            case ORDER -> OrderTables.create(connection, dialect);
+            case ORDER -> OrderService.create(connection, dialect);
             case PAY -> {
-                PayTables.create(connection, dialect);
+                PayService.create(connection, dialect);
                 OpeningStock.openAccounts(market, tenant, connection);
             }
             case STOCK -> {
-                StockTables.create(connection, tenant);
+                StockService.create(connection, tenant);
                 OpeningStock.putOnSale(market, tenant, connection);
             }
             case COUPON -> {
-                CouponTables.create(connection, tenant);
+                CouponService.create(connection, tenant);
                 OpeningStock.issueCoupons(market, tenant, connection);
             }
         }

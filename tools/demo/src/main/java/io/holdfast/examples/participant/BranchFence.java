@@ -1,12 +1,12 @@
 package io.holdfast.examples.participant;
 
+import io.holdfast.components.Sql;
 import io.holdfast.fence.BranchCall;
 import io.holdfast.fence.Dialect;
 import io.holdfast.fence.FenceResult;
 import io.holdfast.fence.JdbcFence;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.Statement;
 import javax.sql.DataSource;
 
 /**
@@ -23,7 +23,7 @@ public final class BranchFence implements FencedStore {
     }
 
     /** Creates the fence and its table in the participant's own database. */
-    static BranchFence in(DataSource dataSource, Dialect dialect) throws SQLException {
+    public static BranchFence in(DataSource dataSource, Dialect dialect) throws SQLException {
         try (Connection connection = dataSource.getConnection()) {
             createTable(connection, dialect);
         }
@@ -32,10 +32,8 @@ public final class BranchFence implements FencedStore {
 
     /** Creates the table of the fence in the connection's current schema. */
     public static void createTable(Connection connection, Dialect dialect) throws SQLException {
-        try (Statement statement = connection.createStatement()) {
-            for (String sql : JdbcFence.on(dialect).createTableSql()) {
-                statement.execute(sql);
-            }
+        for (String sql : JdbcFence.on(dialect).createTableSql()) {
+            Sql.update(connection, sql);
         }
     }
 

@@ -5,7 +5,7 @@ import java.sql.SQLException;
 import org.slf4j.Logger;
 
 /** Logs each call with its correlation id, which finds the lines of one order in all services. */
-record LoggedStore(Logger log, FencedStore next) implements FencedStore {
+public record LoggedStore(Logger log, FencedStore next) implements FencedStore {
 
     @Override
     public FenceResult deliver(Delivery delivery, Route route) throws SQLException, RejectedException {

@@ -4,7 +4,7 @@ import io.holdfast.api.Operation;
 import java.util.List;
 import java.util.Locale;
 
-/** The participants of the mall, with their branch of an order and their addresses. */
+/** The participants of the shop, with their branch of an order and their addresses. */
 public enum MallService {
     /** Stores the orders. */
     ORDER("01", "/saga/create", "/saga/revoke"),

@@ -58,11 +58,6 @@ public final class ParticipantServer implements AutoCloseable {
         return server.activeLocalPort();
     }
 
-    /** Waits until the server has been closed. */
-    void awaitClosed() {
-        server.whenClosed().join();
-    }
-
     @Override
     public void close() {
         server.stop().join();

@@ -1,9 +1,9 @@
 package io.holdfast.examples.participant;
 
+import io.holdfast.components.Sql;
 import io.holdfast.fence.Dialect;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.Statement;
 
 /**
  * The tables of a service in the dialects of both databases.
@@ -19,10 +19,8 @@ public record Schema(String postgres, String mariaDb) {
             case MARIADB -> mariaDb;
             case H2 -> throw new IllegalArgumentException("no tables for H2; allowed: PostgreSQL and MariaDB");
         };
-        try (Statement statement = connection.createStatement()) {
-            for (String sql : statements.split(";", -1)) {
-                statement.execute(sql);
-            }
+        for (String sql : statements.split(";", -1)) {
+            Sql.update(connection, sql);
         }
     }
 }

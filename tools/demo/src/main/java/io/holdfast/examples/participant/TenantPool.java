@@ -11,16 +11,16 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** One connection pool for all tenants, because PostgreSQL cannot hold a connection for each. Thread-safe. */
-final class TenantPool extends HikariDataSource {
+public final class TenantPool extends HikariDataSource {
 
     private static final ThreadLocal<Tenant> CURRENT = ThreadLocal.withInitial(() -> Tenant.NONE);
 
-    TenantPool(HikariConfig config) {
+    public TenantPool(HikariConfig config) {
         super(config);
     }
 
     /** Returns a store that takes the tenant from the gid of each call, so that Confirm and Cancel reach the schema of their Try. */
-    FencedStore store() {
+    public FencedStore store() {
         Map<Tenant, BranchFence> fences = new ConcurrentHashMap<>();
         return (delivery, route) -> {
             Tenant tenant = delivery.tenant();

@@ -2,13 +2,15 @@ package io.holdfast.examples.process;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
+import io.holdfast.components.MissingProgramException;
 import io.holdfast.components.PostgresServer;
+import io.holdfast.components.Sql;
+import io.holdfast.components.WorkDirectory;
 import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Duration;
 import java.util.stream.Stream;
 import org.slf4j.LoggerFactory;
@@ -42,9 +44,9 @@ public final class EmbeddedDatabase implements AutoCloseable {
     /**
      * Unpacks and starts the server inside the directory.
      *
-     * @throws MissingMeansException if it cannot run on this machine
+     * @throws MissingProgramException if it cannot run on this machine
      */
-    public static synchronized EmbeddedDatabase start(WorkDirectory directory) throws MissingMeansException {
+    public static synchronized EmbeddedDatabase start(WorkDirectory directory) throws MissingProgramException {
         String before = System.getProperty(WORKING_DIRECTORY_PROPERTY);
         // The only way to keep the library from creating a directory elsewhere, which would never be deleted.
         System.setProperty(WORKING_DIRECTORY_PROPERTY, directory.resolve("postgres-binaries").toString());
@@ -59,7 +61,7 @@ public final class EmbeddedDatabase implements AutoCloseable {
         }
     }
 
-    private static EmbeddedDatabase unpackAndStart(WorkDirectory directory) throws MissingMeansException {
+    private static EmbeddedDatabase unpackAndStart(WorkDirectory directory) throws MissingProgramException {
         try {
             return new EmbeddedDatabase(EmbeddedPostgres.builder()
                     .setDataDirectory(directory.resolve(PostgresServer.DATA)).setCleanDataDirectory(false)
@@ -71,7 +73,7 @@ public final class EmbeddedDatabase implements AutoCloseable {
                     .setOutputRedirector(ProcessBuilder.Redirect.appendTo(directory.resolve("postgres.log").toFile()))
                     .start());
         } catch (IOException | IllegalStateException e) {
-            throw new MissingMeansException("cannot start PostgreSQL: " + e.getMessage()
+            throw new MissingProgramException("cannot start PostgreSQL: " + e.getMessage()
                     + ". Running as root requires permission to use 'unshare -U' (package util-linux); otherwise run"
                     + " the demo as an ordinary user.", e);
         }
@@ -79,9 +81,8 @@ public final class EmbeddedDatabase implements AutoCloseable {
 
     /** Creates an empty database. */
     public void createDatabase(String name) throws SQLException {
-        try (Connection connection = DriverManager.getConnection(url(USER));
-                Statement statement = connection.createStatement()) {
-            statement.execute("CREATE DATABASE " + name);
+        try (Connection connection = DriverManager.getConnection(url(USER))) {
+            Sql.update(connection, "CREATE DATABASE " + name);
         }
     }
 

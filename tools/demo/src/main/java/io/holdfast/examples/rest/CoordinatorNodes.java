@@ -10,11 +10,6 @@ public final class CoordinatorNodes {
     private final Credentials credentials;
     private final AtomicInteger asked = new AtomicInteger();
 
-    /** @param nodes at least one, for example {@code http://127.0.0.1:36789} */
-    public CoordinatorNodes(List<URI> nodes) {
-        this(nodes, Credentials.NONE);
-    }
-
     public CoordinatorNodes(List<URI> nodes, Credentials credentials) {
         this.credentials = credentials;
         this.nodes = nodes.stream().map(node -> node.resolve("/")).toList();

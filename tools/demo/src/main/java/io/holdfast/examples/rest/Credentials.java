@@ -1,34 +1,15 @@
 package io.holdfast.examples.rest;
 
-import io.holdfast.examples.tenant.Tenant;
-import io.holdfast.examples.tenant.TenantTokens;
-import java.net.http.HttpRequest;
-import java.nio.file.Path;
-import org.jspecify.annotations.Nullable;
-
-/** Authorizes requests to the coordinator. */
+/** Chooses the token for a request to the coordinator. */
 @FunctionalInterface
 public interface Credentials {
 
-    Credentials NONE = (request, gid) -> request;
-
-    /** @param gid empty if the request is not about one transaction */
-    HttpRequest.Builder authorize(HttpRequest.Builder request, String gid);
-
-    static Credentials bearer(String token) {
-        return (request, gid) -> request.header("Authorization", "Bearer " + token);
-    }
+    Credentials NONE = _ -> "";
 
     /**
-     * Uses the token of the tenant that owns the gid.
+     * Returns the token; empty for none.
      *
-     * @param directory of the {@link TenantTokens}; null in a run without tenants
+     * @param gid empty if the request is not about one transaction
      */
-    static Credentials ofTenants(@Nullable Path directory) {
-        if (directory == null) {
-            return NONE;
-        }
-        TenantTokens tokens = new TenantTokens(directory);
-        return (request, gid) -> bearer(tokens.of(Tenant.of(gid))).authorize(request, gid);
-    }
+    String token(String gid);
 }

@@ -18,7 +18,7 @@ public sealed interface Reply {
         }
 
         /** Whether there is no order, and never will be. */
-        public boolean isTakenBack() {
+        public boolean isCancelled() {
             return state.equals("CANCELLING") || state.equals("COMPENSATING") || state.equals("CANCELLED");
         }
     }

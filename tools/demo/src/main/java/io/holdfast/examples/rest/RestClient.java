@@ -30,9 +30,12 @@ public final class RestClient {
     private static final int UNAVAILABLE = 503;
     private static final String UNFINISHED = "state=TRYING&state=RUNNING&state=CONFIRMING&state=CANCELLING"
             + "&state=COMPENSATING";
+    /** The client for all HTTP/1.1 requests of a process. */
+    public static final HttpClient HTTP = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1)
+            .connectTimeout(Duration.ofSeconds(1)).build();
+
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    private final HttpClient http;
     private final CoordinatorNodes nodes;
     private final Duration answerWait;
     private final Map<String, String> headers;
@@ -41,20 +44,19 @@ public final class RestClient {
      * @param nodes      the addresses of the coordinator
      * @param answerWait the longest wait for an answer
      */
-    public RestClient(HttpClient http, CoordinatorNodes nodes, Duration answerWait) {
-        this(http, nodes, answerWait, Map.of());
+    public RestClient( CoordinatorNodes nodes, Duration answerWait) {
+        this( nodes, answerWait, Map.of());
     }
 
-    private RestClient(HttpClient http, CoordinatorNodes nodes, Duration answerWait, Map<String, String> headers) {
+    private RestClient( CoordinatorNodes nodes, Duration answerWait, Map<String, String> headers) {
         this.headers = headers;
-        this.http = http;
         this.nodes = nodes;
         this.answerWait = answerWait;
     }
 
     /** Returns a client that sends these headers with every request. */
     public RestClient withHeaders(Map<String, String> forwarded) {
-        return new RestClient(http, nodes, answerWait, forwarded);
+        return new RestClient( nodes, answerWait, forwarded);
     }
 
     /** Begins a TCC with all its branches. If it exists already, the answer is its present state. */
@@ -154,7 +156,7 @@ public final class RestClient {
         for (URI node : all) {
             try {
                 HttpRequest request = HttpRequest.newBuilder(node.resolve("/health/ready")).timeout(answerWait).build();
-                if (http.send(request, HttpResponse.BodyHandlers.discarding()).statusCode() != OK) {
+                if (HTTP.send(request, HttpResponse.BodyHandlers.discarding()).statusCode() != OK) {
                     return false;
                 }
             } catch (IOException e) {
@@ -162,15 +164,6 @@ public final class RestClient {
             }
         }
         return true;
-    }
-
-    /** Whether the coordinator accepts requests. */
-    public boolean isReady() throws InterruptedException {
-        try {
-            return send(request("", "/health/ready", answerWait).GET()).statusCode() == OK;
-        } catch (IOException e) {
-            return false;
-        }
     }
 
     private Reply post(String gid, String path, ObjectNode body) throws InterruptedException {
@@ -181,7 +174,8 @@ public final class RestClient {
     private HttpRequest.Builder request(String gid, String path, Duration atMost) {
         HttpRequest.Builder request = HttpRequest.newBuilder(nodes.current().resolve("/api/v1/").resolve(path));
         headers.forEach(request::header);
-        return nodes.credentials().authorize(request, gid).timeout(atMost);
+        String token = nodes.credentials().token(gid);
+        return (token.isEmpty() ? request : request.header("Authorization", "Bearer " + token)).timeout(atMost);
     }
 
     /** After a node has not answered, or has no leader, the next request goes to another one. */
@@ -189,7 +183,7 @@ public final class RestClient {
         HttpRequest request = builder.build();
         URI node = request.uri().resolve("/");
         try {
-            HttpResponse<String> response = http.send(request, HttpResponse.BodyHandlers.ofString());
+            HttpResponse<String> response = HTTP.send(request, HttpResponse.BodyHandlers.ofString());
             if (response.statusCode() == UNAVAILABLE) {
                 nodes.failed(node);
             }

@@ -10,14 +10,14 @@ import java.sql.SQLException;
 import java.util.Set;
 
 /** Routes calls for hot goods to Redis, and all others to the database. Thread-safe. */
-final class HotAndColdStock implements FencedStore {
+public final class HotAndColdStock implements FencedStore {
     private static final String REJECTED = "REJECTED";
 
     private final Set<Long> hotSkus;
     private final RedisStock hot;
     private final FencedStore cold;
 
-    HotAndColdStock(Set<Long> hotSkus, RedisStock hot, FencedStore cold) {
+    public HotAndColdStock(Set<Long> hotSkus, RedisStock hot, FencedStore cold) {
         this.hotSkus = Set.copyOf(hotSkus);
         this.hot = hot;
         this.cold = cold;

@@ -30,11 +30,14 @@ public final class NestedTcc implements FencedStore {
     /** Shorter than the timeout of the compensation. */
     private static final Duration CONFIRM_WAIT = Duration.ofSeconds(2);
 
-    static final Route ACTION = new Route(ACTION_PATH, Operation.ACTION, (connection, delivery) -> {
+    private static final Route ACTION = new Route(ACTION_PATH, Operation.ACTION, (connection, delivery) -> {
         // The TCC has taken the goods. The fence only records that there is something to compensate.
     });
-    static final Route COMPENSATION = new Route(COMPENSATION_PATH, Operation.COMPENSATE,
-            (connection, delivery) -> StockTables.putBack(connection, nested(delivery, Operation.COMPENSATE)));
+    private static final Route COMPENSATION = new Route(COMPENSATION_PATH, Operation.COMPENSATE,
+            (connection, delivery) -> StockService.putBack(connection, nested(delivery, Operation.COMPENSATE)));
+
+    /** The endpoints that this adds to the stock service. */
+    public static final List<Route> ROUTES = List.of(ACTION, COMPENSATION);
 
     private final FencedStore database;
     private final Route reserve;
@@ -42,7 +45,7 @@ public final class NestedTcc implements FencedStore {
     private final URI ownUrl;
 
     /** @param routes those of the stock service, of which the TCC uses the Try */
-    NestedTcc(FencedStore database, List<Route> routes, RestClient coordinator, URI ownUrl) {
+    public NestedTcc(FencedStore database, List<Route> routes, RestClient coordinator, URI ownUrl) {
         this.database = database;
         this.reserve = routes.stream().filter(route -> route.operation() == Operation.TRY).findFirst().orElseThrow();
         this.coordinator = coordinator;
@@ -66,10 +69,10 @@ public final class NestedTcc implements FencedStore {
     private FenceResult take(Delivery step, RestClient client)
             throws SQLException, RejectedException, InterruptedException {
         Reply.State tcc = begin(step, client);
-        if (!tcc.isConfirmed() && !tcc.isTakenBack()) {
+        if (!tcc.isConfirmed() && !tcc.isCancelled()) {
             tcc = decided(tryAndDecide(nested(step, Operation.TRY), client));
         }
-        if (tcc.isTakenBack()) {
+        if (tcc.isCancelled()) {
             throw new RejectedException(tcc.reason());
         }
         return database.deliver(step, ACTION);
@@ -90,10 +93,10 @@ public final class NestedTcc implements FencedStore {
             throws SQLException, RejectedException, InterruptedException {
         String gid = step.gid() + GID_SUFFIX;
         Reply.State tcc = client.get(gid) instanceof Reply.State known ? known : begin(step, client);
-        if (!tcc.isConfirmed() && !tcc.isTakenBack()) {
+        if (!tcc.isConfirmed() && !tcc.isCancelled()) {
             tcc = decided(client.cancel(gid, "order_compensated"));
         }
-        if (tcc.isTakenBack()) {
+        if (tcc.isCancelled()) {
             return FenceResult.EMPTY;
         }
         if (!tcc.isFinished() && !state(client.await(gid, CONFIRM_WAIT)).isFinished()) {
@@ -112,7 +115,7 @@ public final class NestedTcc implements FencedStore {
 
     private static Reply.State decided(Reply reply) {
         Reply.State state = state(reply);
-        if (!state.isConfirmed() && !state.isTakenBack()) {
+        if (!state.isConfirmed() && !state.isCancelled()) {
             throw new IllegalStateException("the nested TCC is still undecided: " + reply);
         }
         return state;

@@ -23,7 +23,7 @@ import java.util.Objects;
 
 /**
  * The stock of the hot goods in Redis, managed by the script of docs/guides/implementing-a-fence.md. Each item has an article with its quantities, and
- * each branch has a mark, which is both fence and log. Marks are kept forever, because the judge counts them. Thread-safe.
+ * each branch has a mark, which is both fence and log. Marks are kept forever, because the verifier counts them. Thread-safe.
  */
 public final class RedisStock implements AutoCloseable {
     private static final String SCRIPT = "fence.lua";

@@ -1,8 +1,8 @@
 package io.holdfast.examples.tenant;
 
+import io.holdfast.components.Sql;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.Statement;
 
 /** The PostgreSQL users of a run with tenants. */
 public final class SqlUsers {
@@ -14,32 +14,26 @@ public final class SqlUsers {
     }
 
     public static void createForPools(Connection administrator) throws SQLException {
-        execute(administrator, "CREATE ROLE " + POOL + " LOGIN NOINHERIT");
+        Sql.update(administrator, "CREATE ROLE " + POOL + " LOGIN NOINHERIT");
     }
 
     public static void create(Connection administrator, Tenant tenant) throws SQLException {
-        execute(administrator, "CREATE ROLE " + tenant.sqlName() + " LOGIN ROLE " + POOL);
+        Sql.update(administrator, "CREATE ROLE " + tenant.sqlName() + " LOGIN ROLE " + POOL);
     }
 
     /** Creates the tenant's schema in one database, and switches to its user. */
     public static void createSchema(Connection administrator, Tenant tenant) throws SQLException {
-        execute(administrator, "RESET ROLE; CREATE SCHEMA AUTHORIZATION " + tenant.sqlName());
+        Sql.update(administrator, "RESET ROLE; CREATE SCHEMA AUTHORIZATION " + tenant.sqlName());
         switchTo(administrator, tenant);
     }
 
     /** Limits a connection to the privileges and the schema of a tenant. */
     public static void switchTo(Connection connection, Tenant tenant) throws SQLException {
-        execute(connection, "SET ROLE " + tenant.sqlName());
+        Sql.update(connection, "SET ROLE " + tenant.sqlName());
     }
 
     /** Replaces the user in a JDBC URL. */
     public static String login(String jdbcUrl, String user) {
         return jdbcUrl.replaceFirst("(?<=[?&]user=)[^&]*", user);
-    }
-
-    private static void execute(Connection connection, String sql) throws SQLException {
-        try (Statement statement = connection.createStatement()) {
-            statement.execute(sql);
-        }
     }
 }

@@ -6,7 +6,7 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /**
- * A brand that shares the services of the mall. Its name is the prefix of its request ids and gids.
+ * A brand that shares the services of the shop. Its name is the prefix of its request ids and gids.
  *
  * @param number from 1, or 0 in a run without tenants
  */

@@ -1,14 +1,11 @@
 package io.holdfast.examples.tenant;
 
+import io.holdfast.components.Tokens;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.security.SecureRandom;
-import java.util.HexFormat;
 import java.util.List;
 
 /**
@@ -17,9 +14,6 @@ import java.util.List;
  * @param directory holds one file per token; only the owner of the run may read it
  */
 public record TenantTokens(Path directory) {
-
-    private static final SecureRandom RANDOM = new SecureRandom();
-    private static final int TOKEN_BYTES = 32;
 
     public Path settingsFile() {
         return directory.resolve("settings.yaml");
@@ -38,11 +32,11 @@ public record TenantTokens(Path directory) {
         issue(adminFile());
         issue(workerFile());
         StringBuilder yaml = new StringBuilder("tenants: ").append(tenants.stream().map(Tenant::name).toList())
-                .append("\ntokens:\n  workers: {role: worker, sha256: '%s'}\n".formatted(sha256(workerFile())));
+                .append("\ntokens:\n  workers: {role: worker, sha256: '%s'}\n".formatted(Tokens.sha256(read(workerFile()))));
         for (Tenant tenant : tenants) {
             issue(file(tenant));
             yaml.append("  %1$s-shop: {role: service, tenant: %1$s, sha256: '%2$s'}\n".formatted(tenant.name(),
-                    sha256(file(tenant))));
+                    Tokens.sha256(of(tenant))));
         }
         replace(settingsFile(), yaml.append("version: 1\n").toString());
     }
@@ -65,9 +59,7 @@ public record TenantTokens(Path directory) {
 
     private void issue(Path file) throws IOException {
         if (Files.notExists(file)) {
-            byte[] secret = new byte[TOKEN_BYTES];
-            RANDOM.nextBytes(secret);
-            replace(file, "hf_" + HexFormat.of().formatHex(secret));
+            replace(file, Tokens.create());
         }
     }
 
@@ -81,14 +73,6 @@ public record TenantTokens(Path directory) {
             return Files.readString(file);
         } catch (IOException e) {
             throw new UncheckedIOException("cannot read the token in " + file, e);
-        }
-    }
-
-    private static String sha256(Path file) throws IOException {
-        try {
-            return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(Files.readAllBytes(file)));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JDK has SHA-256", e);
         }
     }
 }

@@ -1,4 +1,4 @@
-/** The tenants of the mall: their names, SQL users and tokens. */
+/** The tenants of the shop: their names, SQL users and tokens. */
 @NullMarked
 package io.holdfast.examples.tenant;
 

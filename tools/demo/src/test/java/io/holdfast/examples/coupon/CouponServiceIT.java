@@ -25,7 +25,7 @@ class CouponServiceIT {
     static void start() throws Exception {
         url = TestDatabase.create("coupon_service");
         try (Connection connection = DriverManager.getConnection(url)) {
-            CouponTables.create(connection, Tenant.NONE);
+            CouponService.create(connection, Tenant.NONE);
         }
         service = new ServiceUnderTest(url, CouponService.routes(PlantedBug.NONE), null);
     }
@@ -84,7 +84,7 @@ class CouponServiceIT {
 
     private static OrderTicket orderWith(String couponId) throws SQLException {
         try (Connection connection = DriverManager.getConnection(url)) {
-            CouponTables.issue(connection, Tenant.NONE, couponId, OWNER, 100);
+            CouponService.issue(connection, Tenant.NONE, couponId, OWNER, 100);
         }
         return new OrderTicket("request-" + couponId, OWNER, "merchant", 1, 1, 100, couponId);
     }

@@ -55,7 +55,7 @@ class KillPlanTest {
     }
 
     private static DemoSettings settings(long seed, int kills, int workers) {
-        return new DemoSettings(60, 60, seed, true, kills, 1, workers, Components.EMBEDDED, false,
+        return new DemoSettings(60, 60, seed, true, kills, 1, workers, Components.EMBEDDED,
                 Path.of("report.json"),
                 PlantedBug.NONE, false, null, Market.DEFAULT_KINDS, 0, false, false, 0);
     }

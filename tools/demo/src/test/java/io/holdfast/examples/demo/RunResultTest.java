@@ -7,9 +7,9 @@ import io.holdfast.api.Operation;
 import io.holdfast.examples.fault.FaultCounts;
 import io.holdfast.examples.fault.FaultKind;
 import io.holdfast.examples.fault.PlantedBug;
-import io.holdfast.examples.judge.Findings;
-import io.holdfast.examples.load.Tally;
+import io.holdfast.examples.load.LoadStatistics;
 import io.holdfast.examples.market.Market;
+import io.holdfast.examples.verifier.Findings;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
@@ -110,14 +110,14 @@ class RunResultTest {
         Map<String, Long> orderEffects = Arrays.stream(Operation.values())
                 .collect(Collectors.toMap(Operation::name, operation -> 1L));
         Findings findings = new Findings(new Findings.Orders(placed, confirmed, REASONS, 0, 0),
-                new Findings.Safety(0, 0, 0, 0, 0, 0, 0, 0), new Findings.Details(0, 0, 0, 0, 0, 0, 0, 0, 0),
+                Map.of(),
                 Map.of("order", orderEffects, "pay", payEffects));
         Map<FaultKind, FaultCounts.Count> faults = Arrays.stream(FaultKind.values())
                 .collect(Collectors.toMap(Function.identity(), kind -> new FaultCounts.Count(1, 1)));
         return new RunResult(
-                new DemoSettings(SECONDS, askedFor / SECONDS, 1, true, 0, 1, 0, Components.EMBEDDED, false,
+                new DemoSettings(SECONDS, askedFor / SECONDS, 1, true, 0, 1, 0, Components.EMBEDDED,
                         Path.of("report.json"),
                         PlantedBug.NONE, false, null, Market.DEFAULT_KINDS, 0, automaticRate, false, 0),
-                findings, new Tally(), faults, unfinishedAtKills, 0, 0, List.of(), 0, null, null);
+                findings, new LoadStatistics(), faults, unfinishedAtKills, 0, 0, List.of(), 0, null, null);
     }
 }

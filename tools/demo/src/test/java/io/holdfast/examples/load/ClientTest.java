@@ -30,7 +30,7 @@ class ClientTest {
     @TempDir
     private Path place;
 
-    private final Tally tally = new Tally();
+    private final LoadStatistics statistics = new LoadStatistics();
     private final Market market = new Market(1, 1);
     private final AtomicInteger sent = new AtomicInteger();
     private final AtomicInteger asked = new AtomicInteger();
@@ -65,7 +65,7 @@ class ClientTest {
 
         assertThat(sent).hasValue(1);
         assertThat(asked).hasValue(0);
-        assertThat(tally.rejectedCount()).isEqualTo(1);
+        assertThat(statistics.rejectedCount()).isEqualTo(1);
         assertThat(journal()).contains("overloaded");
     }
 
@@ -78,21 +78,21 @@ class ClientTest {
 
         assertThat(sent).hasValue(3);
         assertThat(asked).hasValue(1);
-        assertThat(tally.confirmedCount()).as("found out by asking").isEqualTo(1);
-        assertThat(tally.unknownCount()).isEqualTo(0);
+        assertThat(statistics.confirmedCount()).as("found out by asking").isEqualTo(1);
+        assertThat(statistics.unknownCount()).isEqualTo(0);
     }
 
     @Test
     void whoDidNotReachTheGatewayHasOrderedNothing() throws Exception {
         buy(FreePort.choose());
 
-        assertThat(tally.rejectedCount()).isEqualTo(1);
+        assertThat(statistics.rejectedCount()).isEqualTo(1);
         assertThat(journal()).contains("unreachable");
     }
 
     private void buy(int port) throws InterruptedException {
         try (GatewayClient client = new GatewayClient(URI.create("http://127.0.0.1:" + port))) {
-            new Client(market.catalogue(), client, journal, tally, sentAtNanos -> {
+            new Client(market.catalogue(), client, journal, statistics, sentAtNanos -> {
             }).buy(market.order(0), System.nanoTime());
         }
     }

@@ -30,7 +30,7 @@ class LoadGeneratorTest {
     private Path place;
 
     private final ExecutorService runner = Executors.newVirtualThreadPerTaskExecutor();
-    private final Tally tally = new Tally();
+    private final LoadStatistics statistics = new LoadStatistics();
     private volatile CompletableFuture<Boolean> responding = CompletableFuture.completedFuture(true);
     private Server gateway;
     private GatewayClient client;
@@ -48,7 +48,7 @@ class LoadGeneratorTest {
         gateway.start().join();
         journal = new JournalWriter(place.resolve("journal"));
         client = new GatewayClient(URI.create("http://127.0.0.1:" + gateway.activeLocalPort()));
-        load = new LoadGenerator(new Market(1, ORDERS), client, journal, tally, sentAtNanos -> {
+        load = new LoadGenerator(new Market(1, ORDERS), client, journal, statistics, sentAtNanos -> {
         }, ORDERS, 1000);
     }
 
@@ -72,7 +72,7 @@ class LoadGeneratorTest {
         load.holdBackNone();
 
         loading.get(WAIT_SECONDS, TimeUnit.SECONDS);
-        assertThat(tally.placedCount()).isEqualTo(ORDERS);
+        assertThat(statistics.placedCount()).isEqualTo(ORDERS);
     }
 
     @Test
@@ -84,7 +84,7 @@ class LoadGeneratorTest {
         load.placeAtOnce(1000);
 
         loading.get(WAIT_SECONDS, TimeUnit.SECONDS);
-        assertThat(tally.placedCount()).isEqualTo(ORDERS);
+        assertThat(statistics.placedCount()).isEqualTo(ORDERS);
     }
 
     @Test
@@ -93,7 +93,7 @@ class LoadGeneratorTest {
         load.pauseAt(5);
         Future<?> loading = begin();
 
-        while (tally.paused().isZero() && tally.placedCount() < ORDERS && !loading.isDone()) {
+        while (statistics.paused().isZero() && statistics.placedCount() < ORDERS && !loading.isDone()) {
             Thread.yield();
         }
         awaitPlaced(5);
@@ -102,7 +102,7 @@ class LoadGeneratorTest {
         responding.complete(true);
 
         loading.get(WAIT_SECONDS, TimeUnit.SECONDS);
-        assertThat(tally.rejectedCount()).isEqualTo(ORDERS);
+        assertThat(statistics.rejectedCount()).isEqualTo(ORDERS);
     }
 
     private Future<?> begin() {
@@ -115,9 +115,9 @@ class LoadGeneratorTest {
     /** Exactly so many: none of those that wait may have gone by then. */
     private void awaitPlaced(int count) {
         long giveUpAtNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(WAIT_SECONDS);
-        while (tally.placedCount() < count && System.nanoTime() - giveUpAtNanos < 0) {
+        while (statistics.placedCount() < count && System.nanoTime() - giveUpAtNanos < 0) {
             Thread.yield();
         }
-        assertThat(tally.placedCount()).isEqualTo(count);
+        assertThat(statistics.placedCount()).isEqualTo(count);
     }
 }

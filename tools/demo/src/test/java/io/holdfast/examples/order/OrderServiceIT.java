@@ -32,7 +32,7 @@ class OrderServiceIT {
     static void start() throws Exception {
         String url = TestDatabase.create("order_service");
         try (Connection connection = DriverManager.getConnection(url)) {
-            OrderTables.create(connection, Dialect.POSTGRESQL);
+            OrderService.create(connection, Dialect.POSTGRESQL);
         }
         plain = new ServiceUnderTest(url, OrderService.routes(PlantedBug.NONE), null);
         faulty = new ServiceUnderTest(url, OrderService.routes(PlantedBug.NONE), PLAN);

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.api.Operation;
 import io.holdfast.components.Python;
-import io.holdfast.examples.coupon.CouponTables;
+import io.holdfast.examples.coupon.CouponService;
 import io.holdfast.examples.fault.FaultKind;
 import io.holdfast.examples.fault.FaultPlan;
 import io.holdfast.examples.participant.PythonCouponService.Reply;
@@ -55,7 +55,7 @@ class FaultsInPythonIT {
         python = Components.python("psycopg2");
         url = TestDatabase.create("faults_in_python");
         try (Connection connection = DriverManager.getConnection(url)) {
-            CouponTables.create(connection, Tenant.NONE);
+            CouponService.create(connection, Tenant.NONE);
         }
         service = new PythonCouponService(python, url, ProcessHandle.current().pid(), "--faults", "on", "--seed",
                 Long.toString(SEED), "--planned-orders", Integer.toString(ORDERS));
@@ -177,7 +177,7 @@ class FaultsInPythonIT {
                 .filter(candidate -> PLAN.ofBranchCall(candidate, BRANCH, operation, 1) == kind)
                 .filter(alsoHas).filter(USED::add).findFirst().orElseThrow();
         try (Connection connection = DriverManager.getConnection(url)) {
-            CouponTables.issue(connection, Tenant.NONE, gid, USER, 100);
+            CouponService.issue(connection, Tenant.NONE, gid, USER, 100);
         }
         return gid;
     }

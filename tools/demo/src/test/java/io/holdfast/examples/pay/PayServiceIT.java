@@ -28,8 +28,8 @@ class PayServiceIT {
     static void start() throws Exception {
         url = TestDatabase.create("pay_service");
         try (Connection connection = DriverManager.getConnection(url)) {
-            PayTables.create(connection, Dialect.POSTGRESQL);
-            PayTables.open(connection, "merchant", "merchant", 0);
+            PayService.create(connection, Dialect.POSTGRESQL);
+            PayService.open(connection, "merchant", "merchant", 0);
         }
         service = new ServiceUnderTest(url, PayService.routes(PlantedBug.NONE), null);
     }
@@ -116,7 +116,7 @@ class PayServiceIT {
     private static OrderTicket userWith(String requestId, long initialCent, long amountCent) throws SQLException {
         OrderTicket ticket = new OrderTicket(requestId, USERS.incrementAndGet(), "merchant", 1, 1, amountCent, null);
         try (Connection connection = DriverManager.getConnection(url)) {
-            PayTables.open(connection, ticket.payer(), "user", initialCent);
+            PayService.open(connection, ticket.payer(), "user", initialCent);
         }
         return ticket;
     }

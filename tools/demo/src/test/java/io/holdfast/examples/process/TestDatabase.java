@@ -1,5 +1,7 @@
 package io.holdfast.examples.process;
 
+import io.holdfast.components.MissingProgramException;
+import io.holdfast.components.WorkDirectory;
 import java.io.IOException;
 import java.sql.SQLException;
 import org.jspecify.annotations.Nullable;
@@ -12,12 +14,10 @@ public final class TestDatabase {
     }
 
     /** Creates an empty database and returns its JDBC URL. */
-    public static synchronized String create(String name) throws IOException, SQLException, MissingMeansException {
+    public static synchronized String create(String name) throws IOException, SQLException, MissingProgramException {
         EmbeddedDatabase running = server;
         if (running == null) {
-            WorkDirectory directory = WorkDirectory.create();
-            Runtime.getRuntime().addShutdownHook(new Thread(directory::close));
-            running = EmbeddedDatabase.start(directory);
+            running = EmbeddedDatabase.start(WorkDirectory.create());
             server = running;
         }
         running.createDatabase(name);

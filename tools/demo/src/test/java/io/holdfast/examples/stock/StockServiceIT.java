@@ -26,7 +26,7 @@ class StockServiceIT {
     static void start() throws Exception {
         url = TestDatabase.create("stock_service");
         try (Connection connection = DriverManager.getConnection(url)) {
-            StockTables.create(connection, Tenant.NONE);
+            StockService.create(connection, Tenant.NONE);
         }
         service = new ServiceUnderTest(url, StockService.routes(PlantedBug.NONE), null);
     }
@@ -88,7 +88,7 @@ class StockServiceIT {
     private static OrderTicket orderOf(int qty, int available) throws SQLException {
         long skuId = SKUS.incrementAndGet();
         try (Connection connection = DriverManager.getConnection(url)) {
-            StockTables.putOnSale(connection, Tenant.NONE, skuId, "merchant", false, available);
+            StockService.putOnSale(connection, Tenant.NONE, skuId, "merchant", false, available);
         }
         return new OrderTicket("request-" + skuId, 1, "merchant", skuId, qty, 100, null);
     }
