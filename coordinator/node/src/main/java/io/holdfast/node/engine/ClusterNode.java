@@ -40,6 +40,7 @@ import io.holdfast.raft.RaftLog;
 import io.holdfast.raft.RaftSettings;
 import io.holdfast.runtime.DataDirectory;
 import io.holdfast.runtime.Leadership;
+import io.holdfast.runtime.process.Repetitions;
 import io.holdfast.store.RocksStore;
 import io.holdfast.store.StoreOptions;
 import io.micrometer.core.instrument.binder.MeterBinder;
@@ -101,7 +102,7 @@ public final class ClusterNode implements RunningEngine {
     private volatile @Nullable Foundation foundation;
     /** While no log is open: the group id with which this node would begin, or that of the log it has just closed. */
     private volatile GroupId proposed = GroupId.NONE;
-    private final RepeatedWarnings warnings = new RepeatedWarnings(LOG);
+    private final Repetitions warnings = new Repetitions();
     private @Nullable NodeLock lock;
     private boolean closed;
 
@@ -300,7 +301,11 @@ public final class ClusterNode implements RunningEngine {
 
             @Override
             public void warned(String what) {
-                warnings.say(what);
+                // The port of a connecting node differs each time.
+                long repeated = warnings.of(what.replaceAll(":\\d+ ", " "), System.nanoTime() / 1_000_000);
+                if (repeated != Repetitions.NOT_NOW) {
+                    LOG.atWarn().addKeyValue("repeated", repeated).log(what);
+                }
             }
 
             @Override

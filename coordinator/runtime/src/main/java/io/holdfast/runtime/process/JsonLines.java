@@ -6,15 +6,19 @@ import ch.qos.logback.classic.spi.IThrowableProxy;
 import ch.qos.logback.classic.spi.ThrowableProxy;
 import ch.qos.logback.classic.spi.ThrowableProxyUtil;
 import ch.qos.logback.core.encoder.EncoderBase;
-import com.fasterxml.jackson.core.io.JsonStringEncoder;
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
 import io.holdfast.engine.ErrorTexts;
 import java.io.IOException;
+import java.io.StringWriter;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -24,7 +28,7 @@ import org.slf4j.event.KeyValuePair;
  * Log lines for log collectors: one flat JSON object each, of limited length and without credentials.
  * <p>
  * Messages of libraries about errors of clients (a broken connection, bytes that are not HTTP) are shortened, and repeated only once a
- * minute, with a count. Logback calls this class under a lock.
+ * minute, with a count.
  */
 public final class JsonLines extends EncoderBase<ILoggingEvent> {
 
@@ -35,6 +39,9 @@ public final class JsonLines extends EncoderBase<ILoggingEvent> {
     static final int MAX_BYTES = 16_000;
     private static final int MAX_CHARS = 4_000;
     private static final int MAX_MISTAKE_CHARS = 300;
+    private static final int COMPARED_CHARS = 60;
+    private static final Pattern NUMBER = Pattern.compile("\\d+");
+    private static final JsonFactory JSON = new JsonFactory();
     private static final String OURS = "io.holdfast.";
     /** Any parameter of a URL may be a secret, whatever its name. */
     private static final Pattern QUERY = Pattern.compile("(://[^\\s?\"]{1,2048}+(?<!\\[)\\?)[^\\s\"]++");
@@ -71,7 +78,7 @@ public final class JsonLines extends EncoderBase<ILoggingEvent> {
         if (!isOurs && !event.getLevel().isGreaterOrEqual(Level.INFO)) {
             return NOTHING;
         }
-        long repeated = isOurs ? 0 : repetitions.of(event);
+        long repeated = isOurs ? 0 : repetitions.of(kindOf(event), event.getTimeStamp());
         if (repeated == Repetitions.NOT_NOW) {
             return NOTHING;
         }
@@ -83,59 +90,56 @@ public final class JsonLines extends EncoderBase<ILoggingEvent> {
         }
     }
 
+    /** Messages that differ only in numbers, or after their beginning, count as equal: they often contain times and addresses. */
+    private static String kindOf(ILoggingEvent event) {
+        IThrowableProxy thrown = event.getThrowableProxy();
+        String message = NUMBER.matcher(String.valueOf(event.getMessage())).replaceAll("#");
+        return event.getLoggerName() + ' ' + message.substring(0, Math.min(message.length(), COMPARED_CHARS)) + ' '
+                + (thrown == null ? "" : thrown.getClassName());
+    }
+
     /** @param chars limit for each text */
     private static String line(ILoggingEvent event, boolean isOurs, long repeated, int chars) {
-        StringBuilder line = new StringBuilder(256).append("{\"timestamp\":\"")
-                .append(TIME.format(Instant.ofEpochMilli(event.getTimeStamp()))).append('"');
         IThrowableProxy thrown = event.getThrowableProxy();
         boolean isMistake = !isOurs && thrown != null && isMistakeOfOthers(thrown);
-        text(line, "level", event.getLevel().toString(), chars);
-        text(line, "message", event.getFormattedMessage(), isMistake ? Math.min(chars, MAX_MISTAKE_CHARS) : chars);
-        pairs(line, event.getKeyValuePairs(), chars);
-        if (repeated > 0) {
-            line.append(",\"repeated\":").append(repeated);
-        }
-        if (thrown != null) {
-            text(line, "error", thrown.getClassName() + ": " + thrown.getMessage(), Math.min(chars, MAX_MISTAKE_CHARS));
-            if (!isMistake) {
-                text(line, "stackTrace", ThrowableProxyUtil.asString(thrown), chars);
+        int shortChars = Math.min(chars, MAX_MISTAKE_CHARS);
+        StringWriter line = new StringWriter();
+        try (JsonGenerator json = JSON.createGenerator(line)) {
+            json.writeStartObject();
+            json.writeStringField("timestamp", TIME.format(Instant.ofEpochMilli(event.getTimeStamp())));
+            field(json, "level", event.getLevel(), chars);
+            field(json, "message", event.getFormattedMessage(), isMistake ? shortChars : chars);
+            for (KeyValuePair pair : Objects.requireNonNullElse(event.getKeyValuePairs(), List.<KeyValuePair>of())) {
+                field(json, OWN_FIELDS.contains(pair.key) ? pair.key + "Given" : pair.key, pair.value, chars);
             }
-        }
-        text(line, "loggerName", event.getLoggerName(), chars);
-        text(line, "threadName", event.getThreadName(), chars);
-        return line.append("}\n").toString();
-    }
-
-    private static void pairs(StringBuilder line, @Nullable List<KeyValuePair> pairs, int chars) {
-        if (pairs == null) {
-            return;
-        }
-        for (KeyValuePair pair : pairs) {
-            String name = OWN_FIELDS.contains(pair.key) ? pair.key + "Given" : pair.key;
-            switch (pair.value) {
-                case Integer number -> line.append(",\"").append(name).append("\":").append(number);
-                case Long number -> line.append(",\"").append(name).append("\":").append(number);
-                case Boolean flag -> line.append(",\"").append(name).append("\":").append(flag);
-                case TextArray array -> array(line, name, array.values(), chars);
-                case null, default -> text(line, name, String.valueOf(pair.value), chars);
+            if (repeated > 0) {
+                json.writeNumberField("repeated", repeated);
             }
+            if (thrown != null) {
+                field(json, "error", thrown.getClassName() + ": " + thrown.getMessage(), shortChars);
+                if (!isMistake) {
+                    field(json, "stackTrace", ThrowableProxyUtil.asString(thrown), chars);
+                }
+            }
+            field(json, "loggerName", event.getLoggerName(), chars);
+            field(json, "threadName", event.getThreadName(), chars);
+            json.writeEndObject();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
+        return line + "\n";
     }
 
-    private static void array(StringBuilder line, String name, List<String> values, int chars) {
-        line.append(",\"").append(name).append("\":[");
-        for (int i = 0; i < values.size(); i++) {
-            line.append(i == 0 ? "\"" : ",\"");
-            JsonStringEncoder.getInstance().quoteAsString(clipped(values.get(i), chars), line);
-            line.append('"');
+    private static void field(JsonGenerator json, String name, @Nullable Object value, int chars) throws IOException {
+        json.writeFieldName(name);
+        switch (value) {
+            case Integer number -> json.writeNumber(number);
+            case Long number -> json.writeNumber(number);
+            case Boolean flag -> json.writeBoolean(flag);
+            case TextArray(List<String> values) -> json.writeArray(
+                    values.stream().map(text -> clipped(text, chars)).toArray(String[]::new), 0, values.size());
+            case null, default -> json.writeString(clipped(withoutCredentials(String.valueOf(value)), chars));
         }
-        line.append(']');
-    }
-
-    private static void text(StringBuilder line, String name, String value, int chars) {
-        line.append(",\"").append(name).append("\":\"");
-        JsonStringEncoder.getInstance().quoteAsString(clipped(withoutCredentials(value), chars), line);
-        line.append('"');
     }
 
     private static String withoutCredentials(String text) {

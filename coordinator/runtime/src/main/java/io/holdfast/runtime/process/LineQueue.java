@@ -3,38 +3,36 @@ package io.holdfast.runtime.process;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.util.ArrayDeque;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Accepts lines immediately and writes them on its own thread, so that the caller never waits for the reader. Lines that do not fit into
  * the queue are dropped whole, and counted. Thread-safe.
+ *
+ * <p>Logback's asynchronous appender cannot replace it: code that prints to the stream directly would still block, and the audit log must
+ * know when its lines have been written.
  */
 final class LineQueue extends OutputStream {
-
-    /** The thread writes in pieces of this size, so that a slow reader can be distinguished from a stopped one. */
-    private static final int CHUNK_BYTES = 8 << 10;
 
     private final OutputStream destination;
     private final int maxBytes;
     private final LongConsumer whenWritingAgain;
-    private final Thread writer;
+    private final Executor writer;
 
-    private final ArrayDeque<byte[]> lines = new ArrayDeque<>();
-    /** A line that is not complete yet. */
-    private final ByteArrayOutputStream begun = new ByteArrayOutputStream();
-    /** Accepted bytes that are not written yet. */
-    private long waitingBytes;
-    private long writtenChunks;
-    private long dropped;
-    private long droppedSinceTold;
-    private long writtenBytes;
-    private long failedWrites;
+    private final ByteArrayOutputStream partialLine = new ByteArrayOutputStream();
+    private final AtomicLong queuedBytes = new AtomicLong();
+    private final AtomicLong written = new AtomicLong();
+    private final AtomicLong failed = new AtomicLong();
+    private final AtomicLong dropped = new AtomicLong();
+    private final AtomicLong unreportedDrops = new AtomicLong();
     /** Its lines are accepted beyond the limit, because it waits for them. */
-    private @Nullable Thread waitingWriter;
-    private boolean started;
+    private volatile @Nullable Thread waitingWriter;
 
     /**
      * @param name             of the thread
@@ -47,7 +45,7 @@ final class LineQueue extends OutputStream {
         this.maxBytes = maxBytes;
         this.whenWritingAgain = whenWritingAgain;
         // A daemon, and a platform thread: it may block in a write while the process ends.
-        this.writer = Thread.ofPlatform().name(name).daemon().unstarted(this::writeAll);
+        this.writer = Executors.newSingleThreadExecutor(Thread.ofPlatform().name(name).daemon().factory());
     }
 
     @Override
@@ -60,92 +58,51 @@ final class LineQueue extends OutputStream {
         int from = offset;
         for (int i = offset; i < offset + length; i++) {
             if (bytes[i] == '\n') {
-                begun.write(bytes, from, i + 1 - from);
+                partialLine.write(bytes, from, i + 1 - from);
                 from = i + 1;
                 endLine();
             }
         }
-        begun.write(bytes, from, offset + length - from);
-        if (begun.size() > maxBytes) {
+        partialLine.write(bytes, from, offset + length - from);
+        if (partialLine.size() > maxBytes) {
             endLine();
         }
     }
 
-    private void endLine() {
-        byte[] line = begun.toByteArray();
-        begun.reset();
-        if (waitingBytes + line.length > maxBytes && !Thread.currentThread().equals(waitingWriter)) {
-            drop();
+    private synchronized void endLine() {
+        if (partialLine.size() == 0) {
             return;
         }
-        waitingBytes += line.length;
-        lines.add(line);
-        if (!started) {
-            started = true;
-            writer.start();
+        byte[] line = partialLine.toByteArray();
+        partialLine.reset();
+        if (queuedBytes.get() + line.length > maxBytes && !Thread.currentThread().equals(waitingWriter)) {
+            dropped.incrementAndGet();
+            unreportedDrops.incrementAndGet();
+        } else {
+            queuedBytes.addAndGet(line.length);
+            writer.execute(() -> send(line));
         }
-        notifyAll();
     }
 
-    private void writeAll() {
+    private void send(byte[] line) {
         try {
-            while (true) {
-                byte[] chunk = next();
-                try {
-                    for (int at = 0; at < chunk.length; at += CHUNK_BYTES) {
-                        destination.write(chunk, at, Math.min(CHUNK_BYTES, chunk.length - at));
-                        destination.flush();
-                        progressed();
-                    }
-                } catch (IOException e) {
-                    // The reader has closed the stream. The server continues, and this thread keeps emptying the queue.
-                    failed();
-                }
-                long missed = written(chunk.length);
-                if (missed > 0) {
-                    whenWritingAgain.accept(missed);
-                }
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+            destination.write(line);
+            written.incrementAndGet();
+        } catch (IOException e) {
+            // The reader has closed the stream. The server continues, and this thread keeps emptying the queue.
+            failed.incrementAndGet();
+        }
+        // Reported when there is room again, because otherwise the report would be dropped too.
+        if (queuedBytes.addAndGet(-line.length) <= maxBytes / 2 && unreportedDrops.get() > 0) {
+            whenWritingAgain.accept(unreportedDrops.getAndSet(0));
         }
     }
 
-    /** Returns as many lines as fit into a piece, or a single longer one. */
-    private synchronized byte[] next() throws InterruptedException {
-        while (lines.isEmpty()) {
-            wait();
-        }
-        ByteArrayOutputStream chunk = new ByteArrayOutputStream();
-        do {
-            chunk.writeBytes(lines.remove());
-        } while (!lines.isEmpty() && chunk.size() + lines.element().length <= CHUNK_BYTES);
-        return chunk.toByteArray();
-    }
-
-    private synchronized void progressed() {
-        writtenChunks++;
-        notifyAll();
-    }
-
-    private synchronized void failed() {
-        failedWrites++;
-        dropped++;
-    }
-
-    private synchronized void drop() {
-        dropped++;
-        droppedSinceTold++;
-    }
-
-    /** Returns the number of lines dropped since the last such report. */
-    private synchronized long written(int bytes) {
-        waitingBytes -= bytes;
-        writtenBytes += bytes;
-        long missed = droppedSinceTold;
-        droppedSinceTold = 0;
-        notifyAll();
-        return missed;
+    /** Returns a latch that opens after the lines that are queued now. */
+    private CountDownLatch afterQueuedLines() {
+        CountDownLatch done = new CountDownLatch(1);
+        writer.execute(done::countDown);
+        return done;
     }
 
     /**
@@ -154,26 +111,19 @@ final class LineQueue extends OutputStream {
      * @throws IOException if the reader has closed the stream
      */
     void writeFully(Runnable writing) throws IOException, InterruptedException {
-        long failedBefore;
-        synchronized (this) {
-            waitingWriter = Thread.currentThread();
-            failedBefore = failedWrites;
-        }
+        long failedBefore = failed.get();
+        waitingWriter = Thread.currentThread();
         writing.run();
-        synchronized (this) {
-            waitingWriter = null;
-            for (long end = writtenBytes + waitingBytes; writtenBytes < end;) {
-                wait();
-            }
-            if (failedWrites != failedBefore) {
-                throw new IOException("the reader has closed the stream");
-            }
+        waitingWriter = null;
+        afterQueuedLines().await();
+        if (failed.get() != failedBefore) {
+            throw new IOException("the reader has closed the stream");
         }
     }
 
     /** Lines that were dropped so far. */
-    synchronized long dropped() {
-        return dropped;
+    long dropped() {
+        return dropped.get() + failed.get();
     }
 
     /**
@@ -183,26 +133,18 @@ final class LineQueue extends OutputStream {
      * @param mostMillis  the longest wait in any case
      * @return whether everything is written
      */
-    synchronized boolean flush(long stillMillis, long mostMillis) throws InterruptedException {
-        if (begun.size() > 0) {
-            endLine();
-        }
-        long now = System.nanoTime();
-        long endNanos = now + TimeUnit.MILLISECONDS.toNanos(mostMillis);
-        long stillNanos = now + TimeUnit.MILLISECONDS.toNanos(stillMillis);
-        long seen = writtenChunks;
-        while (waitingBytes > 0) {
-            if (writtenChunks != seen) {
-                seen = writtenChunks;
-                stillNanos = now + TimeUnit.MILLISECONDS.toNanos(stillMillis);
-            }
-            long left = Math.min(endNanos - now, stillNanos - now);
-            if (left <= 0) {
+    boolean flush(long stillMillis, long mostMillis) throws InterruptedException {
+        endLine();
+        long endNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(mostMillis);
+        do {
+            long before = written.get();
+            long leftNanos = endNanos - System.nanoTime();
+            boolean isDone = afterQueuedLines()
+                    .await(Math.min(leftNanos, TimeUnit.MILLISECONDS.toNanos(stillMillis)), TimeUnit.NANOSECONDS);
+            if (leftNanos <= 0 || (!isDone && written.get() == before)) {
                 return false;
             }
-            TimeUnit.NANOSECONDS.timedWait(this, left);
-            now = System.nanoTime();
-        }
+        } while (queuedBytes.get() > 0);
         return true;
     }
 }
