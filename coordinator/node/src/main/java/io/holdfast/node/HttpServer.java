@@ -216,13 +216,13 @@ public final class HttpServer implements AutoCloseable {
         metrics.counter("holdfast.audit.suppressed", audit, AuditLog::suppressed);
         metrics.gauge("holdfast.ready", () -> lifecycle.phase() == Lifecycle.Phase.READY ? 1 : 0);
         metrics.gauge("holdfast.leads", () -> lifecycle.leads() ? 1 : 0);
-        metrics.gauge("holdfast.healing.replayed", forward::replayed);
+        metrics.counter("holdfast.healing.replayed", forward, ForwardToLeader::replayed);
         metrics.gauge("holdfast.workers", () -> workers.pool().workers().size());
         metrics.gauge("holdfast.workers.slots", () -> workers.pool().slots());
         metrics.gauge("holdfast.workers.calls", () -> workers.pool().taken());
-        metrics.gauge("holdfast.workers.calls.lost", workers.statistics()::lostCalls);
-        metrics.gauge("holdfast.workers.calls.handed.back", workers.statistics()::handedBack);
-        metrics.gauge("holdfast.workers.silent", workers.statistics()::silentWorkers);
+        metrics.counter("holdfast.workers.calls.lost", workers, source -> source.statistics().lostCalls());
+        metrics.counter("holdfast.workers.calls.handed.back", workers, source -> source.statistics().handedBack());
+        metrics.counter("holdfast.workers.silent", workers, source -> source.statistics().silentWorkers());
     }
 
     /**

@@ -95,7 +95,7 @@ public final class ServerMetrics implements AutoCloseable {
 
     /** All metrics in the text format of Prometheus. */
     public String scrape() {
-        return registry.scrape() + Totals.of(registry);
+        return registry.scrape();
     }
 
     @Override

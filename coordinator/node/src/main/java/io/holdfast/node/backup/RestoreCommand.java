@@ -10,11 +10,9 @@ import java.nio.file.Path;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /** {@code holdfast store restore}. */
@@ -32,34 +30,17 @@ public final class RestoreCommand implements Callable<Integer> {
     private Path data = Path.of(DataDirectory.DEFAULT);
 
     @Option(names = "--cluster", description = "Restores the data directory of a cluster node. Restore the same backup on every node; the cluster bootstraps from it once all nodes have started.")
-    private @Nullable Boolean cluster;
-
-    @Option(names = "--group", description = "Alias of --cluster.")
-    private @Nullable Boolean group;
+    private boolean cluster;
 
     @Override
     public Integer call() throws BackupException, IOException, StorageException {
-        PrintWriter out = commandLine().getOut();
+        PrintWriter out = Objects.requireNonNull(spec, "picocli sets the spec before it calls").commandLine().getOut();
         OwnerOnly.fromNowOn();
         new Restore(from.toAbsolutePath().normalize(), new DataDirectory(data.toAbsolutePath().normalize()),
-                purpose(), new VerifyReport(out), line -> {
+                cluster ? RestorePurpose.GROUP : RestorePurpose.SINGLE_SERVER, new VerifyReport(out), line -> {
                     out.println(line);
                     out.flush();
                 }).run();
         return 0;
-    }
-
-    RestorePurpose purpose() {
-        if (cluster != null && group != null && !cluster.equals(group)) {
-            throw new ParameterException(commandLine(),
-                    "--cluster and its alias --group have different values; use only --cluster");
-        }
-        return Boolean.TRUE.equals(cluster == null ? group : cluster)
-                ? RestorePurpose.GROUP
-                : RestorePurpose.SINGLE_SERVER;
-    }
-
-    private CommandLine commandLine() {
-        return Objects.requireNonNull(spec, "picocli sets the spec before it calls").commandLine();
     }
 }

@@ -13,6 +13,7 @@ final class CachedMetrics<T> {
 
     private final long maxAgeNanos;
     private final Supplier<CompletableFuture<T>> source;
+    private final CompletableFuture<Void> first = new CompletableFuture<>();
     private volatile @Nullable T last;
     private volatile long askedAtNanos;
 
@@ -28,8 +29,16 @@ final class CachedMetrics<T> {
         long now = System.nanoTime();
         if (now - askedAtNanos >= maxAgeNanos) {
             askedAtNanos = now;
-            var unused = source.get().thenAccept(fresh -> last = fresh);
+            var unused = source.get().thenAccept(fresh -> {
+                last = fresh;
+                first.complete(null);
+            });
         }
+    }
+
+    /** Runs the action once there are figures. A counter must not be exported earlier, because any placeholder would distort its rate. */
+    void whenKnown(Runnable action) {
+        var unused = first.thenRunAsync(action);
     }
 
     /** A value of the last figures; NaN before the first ones. */

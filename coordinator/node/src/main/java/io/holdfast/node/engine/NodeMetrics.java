@@ -4,6 +4,7 @@ import io.holdfast.engine.EngineFigures;
 import io.holdfast.engine.StorageException;
 import io.holdfast.store.GidFigures;
 import io.holdfast.store.RocksStore;
+import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
@@ -69,79 +70,75 @@ final class NodeMetrics implements MeterBinder {
     }
 
     private void transactions(MeterRegistry registry) {
-        engine(registry, "holdfast.transactions.unfinished", "Unfinished transactions",
+        gauge(registry, "holdfast.transactions.unfinished", "Unfinished transactions",
                 figures -> figures.transactions().unfinished());
-        engine(registry, "holdfast.transactions.unfinished.limit",
+        gauge(registry, "holdfast.transactions.unfinished.limit",
                 "Maximum number of unfinished transactions",
                 figures -> figures.transactions().maxUnfinished());
-        engine(registry, "holdfast.transactions.attention", "Unfinished transactions that need an operator's attention",
+        gauge(registry, "holdfast.transactions.attention", "Unfinished transactions that need an operator's attention",
                 figures -> figures.transactions().needAttention());
-        engine(registry, "holdfast.transactions.paused", "Unfinished transactions that are paused or held",
+        gauge(registry, "holdfast.transactions.paused", "Unfinished transactions that are paused or held",
                 figures -> figures.transactions().paused());
-        engine(registry, "holdfast.transactions.held", "Unfinished transactions that are held after a restore",
+        gauge(registry, "holdfast.transactions.held", "Unfinished transactions that are held after a restore",
                 figures -> figures.transactions().held());
-        engine(registry, "holdfast.transactions.oldest.seconds", "Age of the oldest unfinished transaction",
+        gauge(registry, "holdfast.transactions.oldest.seconds", "Age of the oldest unfinished transaction",
                 figures -> seconds(figures.transactions().oldestUnfinishedMillis()));
-        engine(registry, "holdfast.transactions.owed", "Transactions with a pending participant call",
+        gauge(registry, "holdfast.transactions.owed", "Transactions with a pending participant call",
                 figures -> figures.calls().transactionsOwed());
-        engine(registry, "holdfast.transactions.finished.kept", "Finished transactions kept in memory",
+        gauge(registry, "holdfast.transactions.finished.kept", "Finished transactions kept in memory",
                 figures -> figures.transactions().finishedKept());
-        engine(registry, "holdfast.live.bytes", "Estimated memory used by unfinished transactions",
+        gauge(registry, "holdfast.live.bytes", "Estimated memory used by unfinished transactions",
                 figures -> figures.transactions().liveBytes());
-        engine(registry, "holdfast.live.limit.bytes", "Maximum memory for unfinished transactions",
+        gauge(registry, "holdfast.live.limit.bytes", "Maximum memory for unfinished transactions",
                 figures -> figures.transactions().maxLiveBytes());
-        engine(registry, "holdfast.locks.rows", "Rows locked by AT branches",
+        gauge(registry, "holdfast.locks.rows", "Rows locked by AT branches",
                 figures -> figures.transactions().lockedRows());
-        engine(registry, "holdfast.locks.waiting", "AT branches waiting for row locks",
+        gauge(registry, "holdfast.locks.waiting", "AT branches waiting for row locks",
                 figures -> figures.transactions().waitingLockRequests());
     }
 
     private void storage(MeterRegistry registry) {
-        engine(registry, "holdfast.commands.waiting", "Commands queued for the log",
+        gauge(registry, "holdfast.commands.waiting", "Commands queued for the log",
                 figures -> figures.storage().waiting());
-        engine(registry, "holdfast.log.entries", "Sequence number of the last applied log entry",
+        counter(registry, "holdfast.log.entries", "Sequence number of the last applied log entry",
                 figures -> figures.storage().sequence());
-        engine(registry, "holdfast.log.free.bytes", "Free space in the log",
+        gauge(registry, "holdfast.log.free.bytes", "Free space in the log",
                 figures -> figures.storage().logFreeBytes());
-        engine(registry, "holdfast.log.reserved.bytes", "Free log space below which new transactions are rejected",
+        gauge(registry, "holdfast.log.reserved.bytes", "Free log space below which new transactions are rejected",
                 figures -> figures.storage().logReservedBytes());
-        engine(registry, "holdfast.log.since.snapshot.bytes", "Log data written since the last snapshot",
+        gauge(registry, "holdfast.log.since.snapshot.bytes", "Log data written since the last snapshot",
                 figures -> figures.storage().bytesSinceSnapshot());
-        engine(registry, "holdfast.log.uncut.bytes", "Alias of holdfast_log_since_snapshot_bytes",
-                figures -> figures.storage().bytesSinceSnapshot());
-        engine(registry, "holdfast.store.free.bytes", "Free space on the data disk",
+        gauge(registry, "holdfast.store.free.bytes", "Free space on the data disk",
                 figures -> figures.storage().storeFreeBytes());
-        engine(registry, "holdfast.store.reserved.bytes", "Free disk space below which new transactions are rejected",
+        gauge(registry, "holdfast.store.reserved.bytes", "Free disk space below which new transactions are rejected",
                 figures -> figures.storage().storeReservedBytes());
-        engine(registry, "holdfast.store.snapshots", "Snapshots taken since startup",
+        counter(registry, "holdfast.store.snapshots", "Snapshots taken since startup",
                 figures -> figures.storage().snapshots());
-        engine(registry, "holdfast.store.cuts", "Alias of holdfast_store_snapshots",
-                figures -> figures.storage().snapshots());
-        engine(registry, "holdfast.store.expired", "Finished transactions deleted by retention since startup",
+        counter(registry, "holdfast.store.expired", "Finished transactions deleted by retention since startup",
                 figures -> figures.storage().expired());
-        engine(registry, "holdfast.store.expiry.age.seconds", "Seconds since retention cleanup last caught up",
+        gauge(registry, "holdfast.store.expiry.age.seconds", "Seconds since retention cleanup last caught up",
                 figures -> seconds(figures.storage().expiryAgeMillis()));
     }
 
     private void calls(MeterRegistry registry) {
-        engine(registry, "holdfast.calls.inflight", "Participant calls in flight",
+        gauge(registry, "holdfast.calls.inflight", "Participant calls in flight",
                 figures -> figures.calls().inFlight());
-        engine(registry, "holdfast.calls.waiting", "Due calls waiting for a free slot",
+        gauge(registry, "holdfast.calls.waiting", "Due calls waiting for a free slot",
                 figures -> figures.calls().waitingForRoom());
-        engine(registry, "holdfast.calls.started", "Participant calls since startup",
+        counter(registry, "holdfast.calls.started", "Participant calls since startup",
                 figures -> figures.calls().started());
-        engine(registry, "holdfast.calls.failed", "Calls without a definite result since startup",
+        counter(registry, "holdfast.calls.failed", "Calls without a definite result since startup",
                 figures -> figures.calls().failed());
-        engine(registry, "holdfast.targets.open", "Participants whose circuit breaker is open",
+        gauge(registry, "holdfast.targets.open", "Participants whose circuit breaker is open",
                 figures -> figures.calls().openTargets());
     }
 
     private void healing(MeterRegistry registry) {
-        engine(registry, "holdfast.healing.looks", "Deadline and progress checks of transactions",
+        counter(registry, "holdfast.healing.looks", "Deadline and progress checks of transactions",
                 figures -> figures.healing().looks());
-        engine(registry, "holdfast.healing.cancelled", "Transactions cancelled because their deadline had passed",
+        counter(registry, "holdfast.healing.cancelled", "Transactions cancelled because their deadline had passed",
                 figures -> figures.healing().cancelled());
-        engine(registry, "holdfast.healing.stuck", "Transactions detected as stuck",
+        counter(registry, "holdfast.healing.stuck", "Transactions detected as stuck",
                 figures -> figures.healing().stuck());
     }
 
@@ -149,17 +146,23 @@ final class NodeMetrics implements MeterBinder {
         return millis / 1_000.0;
     }
 
-    private void engine(MeterRegistry registry, String name, String description,
+    private void gauge(MeterRegistry registry, String name, String description,
             ToDoubleFunction<EngineFigures> figure) {
         Gauge.builder(name, () -> engine.get(figure)).description(description).strongReference(true)
                 .register(registry);
     }
 
+    private void counter(MeterRegistry registry, String name, String description,
+            ToDoubleFunction<EngineFigures> figure) {
+        engine.whenKnown(() -> FunctionCounter.builder(name, engine, cached -> cached.get(figure))
+                .description(description).register(registry));
+    }
+
     private void lookups(MeterRegistry registry, String result, ToDoubleFunction<GidFigures> figure) {
-        Gauge.builder("holdfast.store.gids.filter.lookups", () -> gids.get(figure))
-                .description(
-                        "Index files checked during gid lookups, by filter result")
-                .tag("result", result).strongReference(true).register(registry);
+        gids.whenKnown(() -> FunctionCounter
+                .builder("holdfast.store.gids.filter.lookups", gids, cached -> cached.get(figure))
+                .description("Index files checked during gid lookups, by filter result").tag("result", result)
+                .register(registry));
     }
 
     private void level(MeterRegistry registry, String name, int level, ToDoubleFunction<GidFigures.Level> figure) {

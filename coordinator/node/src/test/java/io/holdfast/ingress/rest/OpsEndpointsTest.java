@@ -145,23 +145,6 @@ class OpsEndpointsTest {
     }
 
     @Test
-    void whatOnlyGrowsIsACounterAndKeepsItsOlderName() {
-        try (TestServer server = TestServer.starting(null)) {
-            server.server.serve(server.coordinator, registry -> {
-                Gauge.builder("holdfast.calls.started", () -> 7).register(registry);
-                Gauge.builder("holdfast.calls.failed", () -> Double.NaN).register(registry);
-                Gauge.builder("holdfast.store.gids.filter.lookups", () -> 3).tag("result", "hit").register(registry);
-            });
-
-            assertThat(server.get("/metrics").text()).contains("# TYPE holdfast_calls_started_total counter\n",
-                    "\nholdfast_calls_started_total 7.0\n", "# TYPE holdfast_calls_started gauge\n",
-                    "\nholdfast_calls_started 7.0\n",
-                    "\nholdfast_store_gids_filter_lookups_total{result=\"hit\"} 3.0\n")
-                    .doesNotContain("holdfast_calls_failed_total");
-        }
-    }
-
-    @Test
     void pingAnswersAnyMethod() {
         try (TestServer server = TestServer.starting(null)) {
             assertThat(server.get("/api/ping").text()).isEqualTo("{\"msg\":\"pong\"}");

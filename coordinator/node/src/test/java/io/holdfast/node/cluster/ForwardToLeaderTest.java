@@ -129,7 +129,7 @@ class ForwardToLeaderTest {
         assertThat(await(decide()).status()).isEqualTo(202);
         assertThat(TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - frozenNanos)).isLessThan(10);
         assertThat(first.coordinator.commands()).as("the one before, and the one that was sent again").hasSize(2);
-        assertThat(node.get("/metrics").text()).contains("holdfast_healing_replayed 1.0");
+        assertThat(node.get("/metrics").text()).contains("holdfast_healing_replayed_total 1.0");
     }
 
     @Test

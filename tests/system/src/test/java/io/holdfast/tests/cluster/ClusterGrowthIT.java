@@ -65,10 +65,10 @@ class ClusterGrowthIT {
             long startNanos = System.nanoTime();
             Eventually.holds("there are enough entries", Duration.ofMinutes(40), () -> {
                 Eventually.pass(1_000);
-                return metric(group, leader, "holdfast_log_entries") >= ENTRIES;
+                return metric(group, leader, "holdfast_log_entries_total") >= ENTRIES;
             });
             long seconds = Duration.ofNanos(System.nanoTime() - startNanos).toSeconds();
-            double snapshots = metric(group, leader, "holdfast_store_snapshots");
+            double snapshots = metric(group, leader, "holdfast_store_snapshots_total");
             long logBytes = bytes(group.data(leader).resolve("log"));
 
             int empty = (leader + 1) % 3;
@@ -78,7 +78,7 @@ class ClusterGrowthIT {
             long caughtUp = Eventually.holds("the empty node has caught up under load", LIMIT, () -> {
                 Eventually.pass(100);
                 return group.standing(empty).equals("member")
-                        && metric(group, empty, "holdfast_log_entries") >= ENTRIES;
+                        && metric(group, empty, "holdfast_log_entries_total") >= ENTRIES;
             });
 
             int restarted = (leader + 2) % 3;
@@ -89,7 +89,7 @@ class ClusterGrowthIT {
             }
             // What the length of the log costs, and not what clients cost that take every processor.
             long started = restart(group.get(restarted));
-            System.out.println("GROWTH: entries=" + metric(group, leader, "holdfast_log_entries") + " seconds="
+            System.out.println("GROWTH: entries=" + metric(group, leader, "holdfast_log_entries_total") + " seconds="
                     + seconds
                     + " transactions=" + number + " cuts=" + snapshots + " logBytes=" + logBytes
                     + " emptyCaughtUpMillis="

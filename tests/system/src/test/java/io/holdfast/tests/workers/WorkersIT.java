@@ -109,14 +109,14 @@ class WorkersIT {
             workers.get(2).pause();
             Eventually.holds("the paused one is missed", LIMIT,
                     () -> Scrape.value(server, "holdfast_workers_slots") == SLOTS
-                            || Scrape.value(server, "holdfast_workers_calls_lost") > 0);
+                            || Scrape.value(server, "holdfast_workers_calls_lost_total") > 0);
             Eventually.holds("all are confirmed", LIMIT, () -> allConfirmed(server, wire, TRANSACTIONS));
             workers.get(2).goOn();
             Eventually.holds("the paused one is back", LIMIT, () -> Scrape.value(server, "holdfast_workers") == 2);
-            double lost = Scrape.value(server, "holdfast_workers_calls_lost");
+            double lost = Scrape.value(server, "holdfast_workers_calls_lost_total");
             System.out
                     .println("WORKERS: calls=" + branches.arrived() + " of " + 2 * TRANSACTIONS + " owed, lost=" + lost
-                            + " handedBack=" + Scrape.value(server, "holdfast_workers_calls_handed_back"));
+                            + " handedBack=" + Scrape.value(server, "holdfast_workers_calls_handed_back_total"));
             assertThat(lost).as("the dead had calls").isPositive();
             assertThat(branches.count("select count(*) from effects where op = 'confirm'")).isEqualTo(2 * TRANSACTIONS);
             assertThat(branches.count("select count(*) from (select 1 from effects group by gid, branch_id, op"
@@ -155,7 +155,7 @@ class WorkersIT {
             try (WorkerProcess next = WorkerProcess.start(directory, "next", address(server), SLOTS)) {
                 Eventually.holds("all are confirmed", LIMIT, () -> allConfirmed(server, wire, 40));
                 assertThat(arrived).as("each was called once").hasValue(80);
-                assertThat(Scrape.value(server, "holdfast_workers_calls_lost")).isZero();
+                assertThat(Scrape.value(server, "holdfast_workers_calls_lost_total")).isZero();
                 assertThat(next.stop()).isZero();
             }
         }
@@ -205,11 +205,11 @@ class WorkersIT {
             }
             int begun = number.get();
             System.out.println("WORKERS: 2 to 8 in ms=" + eight + ", 8 to 2 in ms=" + two + ", transactions=" + begun
-                    + " lost=" + Scrape.value(server, "holdfast_workers_calls_lost") + " problems=" + problems.size());
+                    + " lost=" + Scrape.value(server, "holdfast_workers_calls_lost_total") + " problems=" + problems.size());
             assertThat(problems).isEmpty();
             Eventually.holds("nothing is unfinished", LIMIT,
                     () -> Scrape.value(server, "holdfast_transactions_unfinished") == 0);
-            assertThat(Scrape.value(server, "holdfast_workers_calls_lost")).isZero();
+            assertThat(Scrape.value(server, "holdfast_workers_calls_lost_total")).isZero();
             server.sigterm();
             assertThat(server.awaitEnd()).isZero();
         }

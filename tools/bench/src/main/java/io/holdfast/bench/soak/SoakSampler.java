@@ -34,8 +34,8 @@ final class SoakSampler {
                 bytesOf(data.resolve("log")), bytesOf(data.resolve("store")),
                 (long) sum(metrics, "jvm_memory_used_bytes{area=\"heap\""), ProcessUsage.residentBytes(server.process().pid()),
                 (long) sum(metrics, "holdfast_transactions_unfinished"),
-                (long) sum(metrics, "holdfast_store_snapshots"),
-                (long) sum(metrics, "holdfast_store_expired"), Machine.load());
+                (long) sum(metrics, "holdfast_store_snapshots_total"),
+                (long) sum(metrics, "holdfast_store_expired_total"), Machine.load());
     }
 
     /** The sum of all lines of the metrics that begin with this text. */
