@@ -220,9 +220,9 @@ public final class HttpServer implements AutoCloseable {
         metrics.gauge("holdfast.workers", () -> workers.pool().workers().size());
         metrics.gauge("holdfast.workers.slots", () -> workers.pool().slots());
         metrics.gauge("holdfast.workers.calls", () -> workers.pool().taken());
-        metrics.counter("holdfast.workers.calls.lost", workers, source -> source.statistics().lostCalls());
-        metrics.counter("holdfast.workers.calls.handed.back", workers, source -> source.statistics().handedBack());
-        metrics.counter("holdfast.workers.silent", workers, source -> source.statistics().silentWorkers());
+        metrics.counter("holdfast.workers.calls.lost", workers.statistics(), StreamStatistics::lostCalls);
+        metrics.counter("holdfast.workers.calls.handed.back", workers.statistics(), StreamStatistics::handedBack);
+        metrics.counter("holdfast.workers.silent", workers.statistics(), StreamStatistics::silentWorkers);
     }
 
     /**

@@ -2,10 +2,10 @@ package io.holdfast.admission.settings;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.tuple;
 
 import io.holdfast.admission.audit.AuditLog;
 import io.holdfast.admission.settings.FlowRule.ControlBehavior;
-import io.holdfast.admission.settings.FlowRule.Grade;
 import io.holdfast.auth.Role;
 import io.holdfast.config.ConfigException;
 import java.nio.file.Files;
@@ -101,7 +101,9 @@ class OrdinaryYamlTest {
 
         for (String text : List.of(export, "flow-rules: " + export + "\nversion: 1")) {
             assertThat(parse(text).settings().flowRules())
-                    .containsExactly(new FlowRule("*", "default", Grade.QPS, 40, ControlBehavior.DEFAULT, 10, 500));
+                    .extracting(FlowRule::name, FlowRule::count, FlowRule::controlBehavior, FlowRule::warmUpPeriodSec,
+                        FlowRule::maxQueueingTimeMs)
+                .containsExactly(tuple("*/default/QPS", 40.0, ControlBehavior.DEFAULT, 10, 500));
             assertThat(parse(text).warnings()).isEmpty();
         }
         assertThat(parse("[{\"resource\":\"GET:/orders/{id}\",\"count\":1}]").warnings()).singleElement().asString()

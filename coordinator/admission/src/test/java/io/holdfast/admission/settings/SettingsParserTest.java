@@ -2,6 +2,7 @@ package io.holdfast.admission.settings;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.tuple;
 
 import io.holdfast.auth.Role;
 import io.holdfast.config.ConfigException;
@@ -71,8 +72,9 @@ class SettingsParserTest {
                         version: 1""");
 
         assertThat(document.settings().flowRules())
-                .containsExactly(new FlowRule("order-create-api", "default", FlowRule.Grade.QPS, 1500,
-                        FlowRule.ControlBehavior.RATE_LIMITER, 30, 500));
+                .extracting(FlowRule::name, FlowRule::count, FlowRule::controlBehavior, FlowRule::warmUpPeriodSec,
+                        FlowRule::maxQueueingTimeMs)
+                .containsExactly(tuple("order-create-api/default/QPS", 1500.0, FlowRule.ControlBehavior.RATE_LIMITER, 30, 500));
         assertThat(document.warnings()).singleElement().asString()
                 .endsWith("warmUpPeriodSec has no effect here; write WARM_UP_RATE_LIMITER");
     }

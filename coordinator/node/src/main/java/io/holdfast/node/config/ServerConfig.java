@@ -62,8 +62,6 @@ public record ServerConfig(Path data, String listen, int port, List<String> allo
 
     public ServerConfig {
         allow = List.copyOf(allow);
-        Setting.PORT.check(port);
-        Setting.DTM_GRPC_PORT.check(dtmGrpcPort);
         if (dtmGrpcPort != 0 && dtmGrpcPort == port) {
             throw ConfigException.of(Setting.DTM_GRPC_PORT, dtmGrpcPort,
                     "a value different from port, which already serves gRPC");
@@ -71,8 +69,6 @@ public record ServerConfig(Path data, String listen, int port, List<String> allo
         if (seata != null && (seata.port() == port || seata.port() == dtmGrpcPort)) {
             throw ConfigException.of(Setting.SEATA_PORT, seata.port(), "a port that the server does not use otherwise");
         }
-        Setting.MAX_REQUEST_BYTES.check(maxRequestBytes);
-        Setting.DRAIN_MILLIS.check(drainMillis);
         try {
             AllowList.parse(allow);
         } catch (IllegalArgumentException e) {

@@ -1,6 +1,5 @@
 package io.holdfast.node.config;
 
-import io.holdfast.config.ConfigException;
 import io.holdfast.config.ConfigKey;
 import io.holdfast.core.Limits;
 import io.holdfast.engine.EngineOptions.SnapshotOptions;
@@ -220,13 +219,6 @@ public enum Setting implements ConfigKey {
     /** @throws ClassCastException if it is no number */
     Form.Whole whole() {
         return (Form.Whole) form;
-    }
-
-    /** @throws ConfigException if the number is out of the range of this setting */
-    void check(long number) {
-        if (!whole().contains(number)) {
-            throw ConfigException.of(this, number, whole().allowed());
-        }
     }
 
     /** Whether there are settings below this key. */

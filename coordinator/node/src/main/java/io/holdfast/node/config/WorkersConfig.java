@@ -24,10 +24,6 @@ public record WorkersConfig(boolean required, int leastLocal, int mostLocal, int
     static final int MAX_EXTERNAL = 1_000;
 
     public WorkersConfig {
-        Setting.WORKERS_LOCAL_MAX.check(mostLocal);
-        Setting.WORKERS_LOCAL_SLOTS.check(localSlots);
-        Setting.WORKERS_ELSEWHERE_LEAST.check(minExternal);
-        Setting.WORKERS_ELSEWHERE_MOST.check(maxExternal);
         if (minExternal > Math.max(1, maxExternal)) {
             throw ConfigException.of(Setting.WORKERS_ELSEWHERE_LEAST, minExternal,
                     "1 to " + Setting.WORKERS_ELSEWHERE_MOST.key() + ", which is " + maxExternal);
@@ -41,7 +37,7 @@ public record WorkersConfig(boolean required, int leastLocal, int mostLocal, int
                     "at least 1 unless " + Setting.WORKERS_REQUIRED.key()
                             + " is set: otherwise the server would make all calls itself and never start a worker");
         }
-        if (leastLocal < 0 || leastLocal > mostLocal) {
+        if (leastLocal > mostLocal) {
             throw ConfigException.of(Setting.WORKERS_LOCAL_MIN, leastLocal,
                     "0 to " + Setting.WORKERS_LOCAL_MAX.key() + ", which is " + mostLocal);
         }

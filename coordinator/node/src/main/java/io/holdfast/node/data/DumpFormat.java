@@ -9,17 +9,16 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 
-/** The format of one entry in a dump. Thread-safe: no state. */
-interface DumpFormat {
+/** The format of one entry in a dump. */
+enum DumpFormat {
+    TEXT, JSON, PROTO;
 
-    void write(DumpedEntry entry, OutputStream out) throws IOException;
-
-    static DumpFormat of(LogDumpCommand.Format format) {
-        return switch (format) {
-            case TEXT -> DumpFormat::text;
-            case JSON -> DumpFormat::json;
-            case PROTO -> DumpFormat::proto;
-        };
+    void write(DumpedEntry entry, OutputStream out) throws IOException {
+        switch (this) {
+            case TEXT -> text(entry, out);
+            case JSON -> line(MessageJson.of(entry).toString(), out);
+            case PROTO -> proto(entry, out);
+        }
     }
 
     /** Writes sequence, logical time, wall time, gid and the command, separated by tabs; a tick gets a line too. */
@@ -38,10 +37,6 @@ interface DumpFormat {
 
     private static void line(String line, OutputStream out) throws IOException {
         out.write((line + "\n").getBytes(StandardCharsets.UTF_8));
-    }
-
-    private static void json(DumpedEntry entry, OutputStream out) throws IOException {
-        line(MessageJson.of(entry).toString(), out);
     }
 
     /** Writes the entry as an element of the repeated field of a {@link LogDump}: all elements together are one such message. */

@@ -36,10 +36,6 @@ public final class LogDumpCommand implements Callable<Integer> {
     private static final int FAILED = 1;
     private static final int BUFFER_BYTES = 64 << 10;
 
-    enum Format {
-        TEXT, JSON, PROTO
-    }
-
     @Spec
     private @Nullable CommandSpec spec;
 
@@ -51,7 +47,7 @@ public final class LogDumpCommand implements Callable<Integer> {
 
     @Option(names = "--format", paramLabel = "FORMAT", defaultValue = "text", description = "Output format. text: one line per command; json: one object per line and entry; proto: a single LogDump"
             + " message, defined in dump.proto (default: ${DEFAULT-VALUE}).")
-    private Format format = Format.TEXT;
+    private DumpFormat format = DumpFormat.TEXT;
 
     private final OutputStream stdout;
 
@@ -125,7 +121,7 @@ public final class LogDumpCommand implements Callable<Integer> {
         DumpedEntry dumped = DumpedEntry.newBuilder().setSequence(sequence).setNowMillis(entry.getNowMillis())
                 .setWallMillis(entry.getWallMillis()).addAllCommands(commands).build();
         try {
-            DumpFormat.of(format).write(dumped, out);
+            format.write(dumped, out);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -6,7 +6,6 @@ import io.holdfast.engine.Clock;
 import io.holdfast.engine.Coordinator;
 import io.holdfast.engine.Engine;
 import io.holdfast.engine.EngineFigures;
-import io.holdfast.engine.EngineOptions;
 import io.holdfast.engine.Participants;
 import io.holdfast.engine.StorageException;
 import io.holdfast.engine.StorageException.Kind;
@@ -314,26 +313,16 @@ public final class ClusterNode implements RunningEngine {
             }
         });
         Engine engine = new Engine(new TimedGroupLog(log, appends), store, participants, Clock.SYSTEM, random,
-                EngineOptions.DEFAULT.withLimits(config.limits()).withDispatch(config.dispatch())
+                EngineStart.options(config)
                         .withSnapshots(config.snapshots().withSnapshotEntries(SNAPSHOT_ENTRIES)),
                 failure::completeExceptionally);
         engine.watchServing(leaders::serving);
         // Set before this node can vote: the other nodes must not consider it a node without a log.
         standing = hasLog;
-        try {
-            engine.recover();
-        } catch (StorageException | RuntimeException e) {
-            giveBack(store, e);
-            giveBack(log, e);
-            throw e;
-        }
-        new FirstStart(config.data()).storeExists(config.mustExist());
+        EngineStart.recover(engine, config, List.of(store, log));
         LOG.atInfo().addKeyValue("node", cluster.node()).addKeyValue("entries", engine.core().sequence())
                 .addKeyValue("unfinished", engine.core().unfinished()).log("recovered");
-        EngineThreads threads = new EngineThreads(engine, bug -> {
-            LOG.atError().setCause(bug).log("an engine thread died: exiting. This is a bug");
-            failure.completeExceptionally(bug);
-        });
+        EngineThreads threads = EngineStart.threads(engine, failure);
         life = new Life(log, store, engine, threads);
         coordinator.set(engine);
         if (!log.group().isKnown()) {
@@ -383,14 +372,6 @@ public final class ClusterNode implements RunningEngine {
         } catch (IOException e) {
             throw new StorageException(Kind.FAILED,
                     "cannot install the leader's snapshot in " + config.data(), e);
-        }
-    }
-
-    private static void giveBack(AutoCloseable storage, Exception cause) {
-        try {
-            storage.close();
-        } catch (Exception e) {
-            cause.addSuppressed(e);
         }
     }
 

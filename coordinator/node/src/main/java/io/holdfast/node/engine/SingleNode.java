@@ -5,7 +5,6 @@ import io.holdfast.engine.Clock;
 import io.holdfast.engine.Coordinator;
 import io.holdfast.engine.Engine;
 import io.holdfast.engine.EngineFigures;
-import io.holdfast.engine.EngineOptions;
 import io.holdfast.engine.Participants;
 import io.holdfast.engine.StorageException;
 import io.holdfast.engine.StorageException.Kind;
@@ -18,12 +17,12 @@ import io.holdfast.node.backup.HoldAfterRestore;
 import io.holdfast.node.cluster.Foundation;
 import io.holdfast.node.cluster.FoundationFile;
 import io.holdfast.node.config.ServerConfig;
-import io.holdfast.node.data.FirstStart;
 import io.holdfast.runtime.DataDirectory;
 import io.holdfast.store.RocksStore;
 import io.holdfast.store.StoreOptions;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
@@ -68,18 +67,10 @@ public final class SingleNode implements RunningEngine {
         RocksStore store = new RocksStore(new DataDirectory(config.data()).store(), StoreOptions.DEFAULT);
         TimedLog timed = new TimedLog(log);
         Engine engine = new Engine(timed, store, participants, Clock.SYSTEM, random,
-                EngineOptions.DEFAULT.withLimits(config.limits()).withDispatch(config.dispatch())
-                        .withSnapshots(config.snapshots()),
+                EngineStart.options(config),
                 failure::completeExceptionally);
         long began = System.nanoTime();
-        try {
-            engine.recover();
-        } catch (StorageException | RuntimeException e) {
-            giveBack(store, e);
-            giveBack(log, e);
-            throw e;
-        }
-        new FirstStart(config.data()).storeExists(config.mustExist());
+        EngineStart.recover(engine, config, List.of(store, log));
         long millis = (System.nanoTime() - began) / 1_000_000;
         long storeMillis = engine.storeRecoveryNanos() / 1_000_000;
         LOG.atInfo().addKeyValue("entries", engine.core().sequence())
@@ -88,10 +79,7 @@ public final class SingleNode implements RunningEngine {
                 .addKeyValue("clean", log.stoppedCleanly()).addKeyValue("truncatedBytes", log.truncatedBytes())
                 .addKeyValue("millis", millis).addKeyValue("storeMillis", storeMillis)
                 .addKeyValue("logMillis", millis - storeMillis).log("recovered");
-        EngineThreads threads = new EngineThreads(engine, bug -> {
-            LOG.atError().setCause(bug).log("an engine thread died: exiting. This is a bug");
-            failure.completeExceptionally(bug);
-        });
+        EngineThreads threads = EngineStart.threads(engine, failure);
         return new SingleNode(engine, store, threads, new NodeMetrics(engine::figures, () -> store, timed), failure);
     }
 
@@ -103,14 +91,6 @@ public final class SingleNode implements RunningEngine {
                     data + " contains " + foundation
                             + ", restored for a cluster node: configure cluster.members, or restore the backup again"
                             + " without --cluster");
-        }
-    }
-
-    private static void giveBack(AutoCloseable storage, Exception cause) {
-        try {
-            storage.close();
-        } catch (Exception e) {
-            cause.addSuppressed(e);
         }
     }
 

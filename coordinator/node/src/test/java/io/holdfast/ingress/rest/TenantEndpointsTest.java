@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.holdfast.admission.settings.FlowRule;
 import io.holdfast.admission.settings.LiveSettings;
 import io.holdfast.admission.settings.Settings;
+import io.holdfast.admission.settings.SettingsParser;
 import io.holdfast.auth.Role;
 import io.holdfast.node.testing.TestServer;
 import io.holdfast.node.testing.TestTokens;
@@ -25,7 +26,8 @@ class TenantEndpointsTest {
                     Map.of(), List.of(), null)));
 
     private static FlowRule rule(String resource, String limitApp) {
-        return new FlowRule(resource, limitApp, FlowRule.Grade.THREAD, 10, FlowRule.ControlBehavior.DEFAULT, 10, 500);
+        return SettingsParser.parse("test", "[{resource: '%s', limitApp: %s, grade: THREAD, count: 10}]".formatted(resource, limitApp))
+                .settings().flowRules().getFirst();
     }
 
     @Test
@@ -39,6 +41,9 @@ class TenantEndpointsTest {
         assertThat(own.toString()).doesNotContain("zeta");
         assertThat(own.path("flowRules").findValuesAsText("name")).containsExactly("*/default/THREAD", "*/other/THREAD",
                 "service/acme/THREAD");
+        assertThat(own.path("flowRules").get(0).toString()).startsWith("""
+                {"name":"*/default/THREAD","resource":"*","limitApp":"default","grade":"THREAD","count":10.0,\
+                "controlBehavior":"DEFAULT","warmUpPeriodSec":10,"maxQueueingTimeMs":500,"usage":""");
         assertThat(own.findValuesAsText("passed")).containsExactly("1", "1");
         assertThat(get("tenants", "viewer").findValuesAsText("passed")).containsExactly("1", "2", "3", "3", "1", "2",
                 "0");

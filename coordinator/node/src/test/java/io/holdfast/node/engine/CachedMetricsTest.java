@@ -36,6 +36,19 @@ class CachedMetricsTest {
     }
 
     @Test
+    void aCounterIsRegisteredOnceItsValueIsKnown() {
+        CachedMetrics<Integer> recent = recent(TimeUnit.HOURS.toNanos(1));
+        CompletableFuture<Double> firstValue = new CompletableFuture<>();
+        recent.whenKnown(() -> firstValue.complete(recent.get(Integer::doubleValue)));
+        recent.ask();
+        assertThat(firstValue).isNotDone();
+
+        come(7);
+
+        assertThat(firstValue).succeedsWithin(10, TimeUnit.SECONDS).isEqualTo(7.0);
+    }
+
+    @Test
     void aLookAtOldFiguresAsksForTheNextLook() {
         CachedMetrics<Integer> recent = recent(0);
         recent.ask();
