@@ -24,6 +24,7 @@ import io.holdfast.auth.Principal;
 import io.holdfast.config.ConfigException;
 import io.holdfast.delivery.ParticipantRouter;
 import io.holdfast.delivery.branch.WorkflowSteps;
+import io.holdfast.delivery.stream.StreamStatistics;
 import io.holdfast.dtm.DtmAdapter;
 import io.holdfast.engine.Coordinator;
 import io.holdfast.ingress.api.NativeApi;
