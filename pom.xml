@@ -44,6 +44,7 @@
     <module>tests/fixtures</module>
     <module>sdk/fence</module>
     <module>migration/router</module>
+    <module>migration/core</module>
     <module>migration/proxy</module>
     <module>migration/controller</module>
     <module>migration/seata-agent</module>
@@ -174,6 +175,7 @@
       <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-redis</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-router</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-agent</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-migration</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-proxy</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-move</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-processor</artifactId><version>${project.version}</version></dependency>

@@ -11,7 +11,8 @@
   <description>Moves a running platform from another engine to Holdfast, step by step</description>
   <properties><tests.forks>2</tests.forks></properties>
   <dependencies>
-    <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-proxy</artifactId></dependency>
+    <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-migration</artifactId></dependency>
+    <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-proxy</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-console</artifactId></dependency>
     <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-files</artifactId></dependency>
     <dependency><groupId>com.linecorp.armeria</groupId><artifactId>armeria</artifactId></dependency>

@@ -10,18 +10,13 @@
   <artifactId>holdfast-proxy</artifactId>
   <description>The migration router as a proxy for dtm clients</description>
   <dependencies>
-    <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-router</artifactId></dependency>
-    <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-etcd</artifactId></dependency>
+    <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-migration</artifactId></dependency>
     <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-discovery</artifactId></dependency>
     <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-auth</artifactId></dependency>
     <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-protocol</artifactId></dependency>
-    <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-files</artifactId></dependency>
     <dependency><groupId>com.linecorp.armeria</groupId><artifactId>armeria</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
-    <dependency><groupId>com.zaxxer</groupId><artifactId>HikariCP</artifactId></dependency>
-    <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId><scope>runtime</scope></dependency>
-    <dependency><groupId>org.mariadb.jdbc</groupId><artifactId>mariadb-java-client</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-testkit</artifactId><scope>test</scope>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>

@@ -18,7 +18,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/** Dependencies point one way: api, core, engine, server, and nothing uses what stands at the edge. */
+/** Dependencies point one way: api, core, engine, the roles of the server, and nothing uses what stands at the edge. */
 @ArchTag("alone")
 @AnalyzeClasses(packages = Production.ROOT, importOptions = Production.class)
 class ModuleRulesTest {
@@ -48,6 +48,9 @@ class ModuleRulesTest {
             // The dispatcher uses the ports of the engine, which stand beside the engine that creates it.
             .ignoreDependency(resideInAPackage(Production.ROOT + ".engine.dispatch"),
                     resideInAPackage(Production.ROOT + ".engine"))
+            // The dtm client throws the public exception of the engines that use it.
+            .ignoreDependency(resideInAPackage(Production.ROOT + ".router.internal.dtm"),
+                    resideInAPackage(Production.ROOT + ".router.engine"))
             // These implementations use types of the API package that creates them.
             .ignoreDependency(resideInAPackage(Production.ROOT + ".check.internal"),
                     resideInAPackage(Production.ROOT + ".check"));
