@@ -34,7 +34,8 @@ public final class Admission {
     private volatile @Nullable Coordinator engine;
 
     /** @param branches checks and completes the addresses of Java branches, for which it knows the connected services */
-    public Admission(LiveSettings settings, Tenants tenants, FlowControl flow, OverloadControl overload, AdmissionStep branches) {
+    public Admission(LiveSettings settings, Tenants tenants, FlowControl flow, OverloadControl overload,
+            AdmissionStep branches) {
         this.tenants = tenants;
         this.queues = new QueueShares(FlowClock.SYSTEM);
         StateShares state = new StateShares(settings, tenants.holdings());

@@ -19,7 +19,8 @@ import io.holdfast.protocol.dtm.CallOrder;
  * @param xaDelayMillis how long MariaDB may need to end the session that has prepared an XA branch
  * @param order         the configured order of calls
  */
-public record DtmAdapter(AddressGuard guard, int maxBranches, long xaDelayMillis, CallOrder order, Retention retention) {
+public record DtmAdapter(AddressGuard guard, int maxBranches, long xaDelayMillis, CallOrder order,
+        Retention retention) {
 
     /** @return the gRPC service, which the caller binds together with its others */
     public BindableService bind(ServerBuilder server, Entrance entrance) {

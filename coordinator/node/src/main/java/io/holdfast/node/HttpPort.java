@@ -96,7 +96,8 @@ final class HttpPort {
             InetSocketAddress address = new InetSocketAddress(config.listenAddress(), port);
             builder.port(address, config.trusted().protocols(tls != null));
         }
-        entrance = new Entrance(lifecycle, traffic, new RequestBodies(BODY_MILLIS), metrics, errors, new DirectEndpoints(), tracing);
+        entrance = new Entrance(lifecycle, traffic, new RequestBodies(BODY_MILLIS), metrics, errors,
+                new DirectEndpoints(), tracing);
     }
 
     Entrance entrance() {

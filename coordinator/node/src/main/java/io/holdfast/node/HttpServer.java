@@ -102,7 +102,6 @@ public final class HttpServer implements AutoCloseable {
     private final Admission admission;
     private final FlowControl flow;
 
-
     /**
      * @param guard   is closed by the caller, as is {@code metrics}
      * @param workers accepts the workers that connect
@@ -140,7 +139,8 @@ public final class HttpServer implements AutoCloseable {
         workers.follow(settings);
 
         // Ingress and admin
-        NodeFeatures features = new NodeFeatures(config.token() != null, config.workers().isPaused(), config.seata() != null);
+        NodeFeatures features = new NodeFeatures(config.token() != null, config.workers().isPaused(),
+                config.seata() != null);
         monitoring = new Monitoring(lifecycle, metrics.registry(), settings, tokens, jwt, features);
         health = new HealthReporter(features, settings, monitoring, workers, tracing, metrics.registry());
         hellos = new HelloReplies(config.token(), () -> !settings.current().tenants().isEmpty());
@@ -165,7 +165,8 @@ public final class HttpServer implements AutoCloseable {
                 : null;
         GuessLimit guesses = new GuessLimit(InstantSource.system());
         console = new ConsoleEndpoints(config, credentials, guesses);
-        AccessPolicy policy = new AccessPolicy(config.token(), config.trusted(), config.tls() != null, ServerOperations.TABLE,
+        AccessPolicy policy = new AccessPolicy(config.token(), config.trusted(), config.tls() != null,
+                ServerOperations.TABLE,
                 credentials, console.bind(builder, metrics));
 
         forward = new ForwardToLeader(entrance.traffic(), entrance.bodies(), LEADER_WAIT_MILLIS, trust, policy);

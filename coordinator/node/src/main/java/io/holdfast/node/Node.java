@@ -118,9 +118,10 @@ final class Node {
                     Autoscaler scaling = ScalingSetup.of(settings, server.url(), running, workers, main, live,
                             metrics.registry());
                     BranchMetrics branches = new BranchMetrics(workers, live, metrics.registry());
-                    Watch watch = new Watch(new Watch.Sources(running::figures, metrics::refused, server.httpPort()::crowded,
-                            server::leads, server::hasLeader,
-                            running::silentMillis))) {
+                    Watch watch = new Watch(
+                            new Watch.Sources(running::figures, metrics::refused, server.httpPort()::crowded,
+                                    server::leads, server::hasLeader,
+                                    running::silentMillis))) {
                 server.offerBackups(running.backupSource());
                 missingSettings.start(running.cluster());
                 server.join(running.cluster());

@@ -251,8 +251,10 @@ class ConnectedServicesTest {
             public void onCompleted() {
                 refusal.cancel(false);
             }
-        }).onNext(WorkerFrame.newBuilder().setHello(WorkerHello.newBuilder().setClientVersion("test").setName("wallet").setSlots(1)
-                .addBranches(OfferedBranch.newBuilder().setName("stock").setImplementation("x".repeat(257)))).build());
+        }).onNext(WorkerFrame.newBuilder()
+                .setHello(WorkerHello.newBuilder().setClientVersion("test").setName("wallet").setSlots(1)
+                        .addBranches(OfferedBranch.newBuilder().setName("stock").setImplementation("x".repeat(257))))
+                .build());
 
         assertThat(await(refusal)).hasMessageContaining("allowed: 256 characters");
     }
@@ -330,8 +332,10 @@ class ConnectedServicesTest {
 
     @Test
     void twoBatchesOfConfirmsNeedNoSlot() throws Exception {
-        ScriptedStream wallet = new ScriptedStream(channel, pings, WorkerHello.newBuilder().setClientVersion("test").setName("wallet")
-                .setSlots(1).addBranches(OfferedBranch.newBuilder().setName("stock").setFence("a").setConfirmBatch(2)));
+        ScriptedStream wallet = new ScriptedStream(channel, pings,
+                WorkerHello.newBuilder().setClientVersion("test").setName("wallet")
+                        .setSlots(1)
+                        .addBranches(OfferedBranch.newBuilder().setName("stock").setFence("a").setConfirmBatch(2)));
         var unused = deliver(Operation.CANCEL, "branch:stock@a");
         unused = deliver(Operation.CANCEL, "branch:stock@a");
         WorkerCall cancel = wallet.next();

@@ -87,7 +87,8 @@ class WorkerPoolTest {
 
         Puppet hello(int slots) {
             to.onNext(WorkerFrame.newBuilder()
-                    .setHello(WorkerHello.newBuilder().setClientVersion("test").setName("puppet").setSlots(slots)).build());
+                    .setHello(WorkerHello.newBuilder().setClientVersion("test").setName("puppet").setSlots(slots))
+                    .build());
             return this;
         }
 
@@ -235,8 +236,10 @@ class WorkerPoolTest {
     @Test
     void aCallToABusyServiceEndsWithItsTime() throws Exception {
         Puppet service = new Puppet();
-        service.to.onNext(WorkerFrame.newBuilder().setHello(WorkerHello.newBuilder().setClientVersion("test").setName("store").setSlots(1)
-                .addBranches(OfferedBranch.newBuilder().setName("stock"))).build());
+        service.to.onNext(WorkerFrame.newBuilder()
+                .setHello(WorkerHello.newBuilder().setClientVersion("test").setName("store").setSlots(1)
+                        .addBranches(OfferedBranch.newBuilder().setName("stock")))
+                .build());
         eventually(() -> !callStock().isDone());
         eventually(() -> service.got.size() == 1);
         CompletableFuture<Result> waiting = callStock();
@@ -261,8 +264,10 @@ class WorkerPoolTest {
 
     private Puppet service(String branch) {
         Puppet service = new Puppet();
-        service.to.onNext(WorkerFrame.newBuilder().setHello(WorkerHello.newBuilder().setClientVersion("test").setName(branch).setSlots(1)
-                .addBranches(OfferedBranch.newBuilder().setName(branch))).build());
+        service.to.onNext(WorkerFrame.newBuilder()
+                .setHello(WorkerHello.newBuilder().setClientVersion("test").setName(branch).setSlots(1)
+                        .addBranches(OfferedBranch.newBuilder().setName(branch)))
+                .build());
         return service;
     }
 
@@ -414,7 +419,8 @@ class WorkerPoolTest {
     @Test
     void aPausedServerCallsNeitherAnAddressNorAService() throws Exception {
         server.workers.pause();
-        ParticipantRouter own = new ParticipantRouter((call, whenDone) -> whenDone.accept(new Result.Success(false)), false);
+        ParticipantRouter own = new ParticipantRouter((call, whenDone) -> whenDone.accept(new Result.Success(false)),
+                false);
         assertThat(own.room()).isPositive();
         own.pause();
         assertThat(own.room()).as("no attempt is started or counted").isZero();

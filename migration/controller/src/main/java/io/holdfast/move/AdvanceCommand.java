@@ -69,7 +69,8 @@ final class AdvanceCommand implements Callable<Integer> {
                 options.print(lines, new Blocked(false, obstacles));
                 return MoveCommand.FOUND;
             }
-            long revision = Changes.go(context, now.row().revision(), context.settings(), to, true, MigrationOptions.user(),
+            long revision = Changes.go(context, now.row().revision(), context.settings(), to, true,
+                    MigrationOptions.user(),
                     reason == null ? "advance" : reason);
             List<String> warnings = Stream.concat(uncopied.stream(), context.etcd().reconcile().stream()).toList();
             long switched = Changes.awaitSwitch(context, revision);

@@ -56,7 +56,8 @@ final class OutcomeCopy {
         long started = System.nanoTime();
 
         for (DtmClient target : targets) {
-            retentionMillis = Math.max(retentionMillis, new MigrationApi(target).recordOutcomes(List.of(), true).retentionMillis());
+            retentionMillis = Math.max(retentionMillis,
+                    new MigrationApi(target).recordOutcomes(List.of(), true).retentionMillis());
         }
         // A transaction of any age may have ended recently.
         copyWithin(Long.MAX_VALUE);

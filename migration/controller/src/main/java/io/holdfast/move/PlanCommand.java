@@ -233,7 +233,8 @@ final class PlanCommand implements Callable<Integer> {
             } else {
                 miss("equal subscribers of " + topic.text());
             }
-            new MigrationApi(context.freshTransactions()).rejectedAddresses(topic.missing().stream().map(DtmSubscriber::url).toList())
+            new MigrationApi(context.freshTransactions())
+                    .rejectedAddresses(topic.missing().stream().map(DtmSubscriber::url).toList())
                     .values()
                     .forEach(reason -> miss("support for a subscriber of topic " + topic.topic() + ": " + reason));
         }

@@ -65,7 +65,8 @@ final class RollbackCommand implements Callable<Integer> {
                     + ". To move forward: holdfast migrate advance " + to);
         }
         requireAvailable(context, Changes.remainder(context.settings(), now.rules()));
-        return Changes.go(context, now.newest().revision(), context.settings(), to, false, MigrationOptions.user(), reason);
+        return Changes.go(context, now.newest().revision(), context.settings(), to, false, MigrationOptions.user(),
+                reason);
     }
 
     private void requireAvailable(Context context, UpstreamSettings receiver) {

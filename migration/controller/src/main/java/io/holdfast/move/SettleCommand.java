@@ -88,7 +88,8 @@ final class SettleCommand implements Callable<Integer> {
         try {
             return engine.find(gid).status();
         } catch (EngineException e) {
-            throw new MigrationException("cannot settle " + gid + ": " + upstream + " cannot be queried: " + e.getMessage());
+            throw new MigrationException(
+                    "cannot settle " + gid + ": " + upstream + " cannot be queried: " + e.getMessage());
         }
     }
 }

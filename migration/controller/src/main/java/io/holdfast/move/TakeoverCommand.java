@@ -69,8 +69,9 @@ final class TakeoverCommand implements Callable<Integer> {
             UpstreamSettings source = source(context.settings());
             UpstreamSettings target = context.settings().fresh();
             if (source.isReading()) {
-                throw new MigrationException("takeover requires dtm, but the old engine is read-only (old.reading). Let "
-                        + source.name() + " finish its own transactions");
+                throw new MigrationException(
+                        "takeover requires dtm, but the old engine is read-only (old.reading). Let "
+                                + source.name() + " finish its own transactions");
             }
             DtmClient dtm = context.transactions(source);
             DtmClient holdfast = context.transactions(target);

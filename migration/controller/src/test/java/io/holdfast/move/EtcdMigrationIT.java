@@ -103,7 +103,8 @@ class EtcdMigrationIT {
             assertThat(submit(proxy)).contains("SUCCESS");
             assertThat(migrate("status")).contains("is finished", "the rules in etcd are active")
                     .doesNotContain("closed gate");
-            assertThat(context.evidence().sql().rows("select reason from holdfast_rules where changed_by = 'migrate finish'",
+            assertThat(context.evidence().sql().rows(
+                    "select reason from holdfast_rules where changed_by = 'migrate finish'",
                     row -> row.getString(1))).as("as earlier proxies parse it").singleElement().asString()
                     .endsWith("Z");
 

@@ -90,7 +90,8 @@ class GuardIT {
 
             TestJournal.ENGINE.status = 200;
             retention.expire();
-            assertThat(journal.context.evidence().sql().rows(entries, row -> row.getString(1), service)).hasSize(remaining);
+            assertThat(journal.context.evidence().sql().rows(entries, row -> row.getString(1), service))
+                    .hasSize(remaining);
         }
     }
 

@@ -51,7 +51,8 @@ class MoveCommandsIT {
     }
 
     @ParameterizedTest
-    @CsvSource(delimiter = '|', value = {"advance 7x | 2 | a percentage such as 5%", "rollback -5% | 2 | Unknown option",
+    @CsvSource(delimiter = '|', value = {"advance 7x | 2 | a percentage such as 5%",
+            "rollback -5% | 2 | Unknown option",
             "status --merchant m | 2 | require --key",
             "finish --key k --quiet soon | 2 | --quiet: \"soon\" is not a duration",
             "finish --key k | 1 | the key k cannot be read: no such file",

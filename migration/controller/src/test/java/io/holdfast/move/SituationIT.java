@@ -195,7 +195,7 @@ class SituationIT {
             Thread writer = Thread.ofPlatform().start(() -> {
                 while (!isOver.get()) {
                     other.context.rules().enter(other.context.rules().latest().revision(), Change.override("{}",
-                "etcd",
+                            "etcd",
                             ""));
                 }
             });

@@ -42,7 +42,8 @@ public final class GidRules {
     }
 
     /** Returns the expiry that applies: a server keeps an explicit value or a longer estimate. */
-    public static Optional<GidExpiry> storeExpiry(String sourceName, Optional<GidExpiry> expiry, List<DtmClient> targets)
+    public static Optional<GidExpiry> storeExpiry(String sourceName, Optional<GidExpiry> expiry,
+            List<DtmClient> targets)
             throws EngineException {
         List<GidExpiry> stored = new ArrayList<>();
         if (expiry.isPresent()) {

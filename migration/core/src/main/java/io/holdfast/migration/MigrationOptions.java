@@ -69,7 +69,8 @@ public final class MigrationOptions {
             try {
                 return opener.open(settings, System::getenv);
             } catch (JournalException e) {
-                throw new MigrationException("the journal " + settings.shownJournal() + " cannot be used: " + reason(e));
+                throw new MigrationException(
+                        "the journal " + settings.shownJournal() + " cannot be used: " + reason(e));
             }
         } catch (ConfigException e) {
             throw usage(String.valueOf(e.getMessage()));

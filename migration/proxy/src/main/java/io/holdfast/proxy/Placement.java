@@ -219,9 +219,10 @@ final class Placement {
     /** An entry that an earlier version recorded with the characters that dtm strips keeps its route. */
     private String journalGid(Call call) {
         String given = call.field("gid").asText();
-        return !given.equals(call.gid()) && DtmIds.stripped(given).equals(call.gid()) && journal.findByGid(given) != null
-                ? given
-                : call.gid();
+        return !given.equals(call.gid()) && DtmIds.stripped(given).equals(call.gid())
+                && journal.findByGid(given) != null
+                        ? given
+                        : call.gid();
     }
 
     private Route routeOf(Row row) throws Unroutable {

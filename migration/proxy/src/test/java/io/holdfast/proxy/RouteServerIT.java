@@ -268,7 +268,9 @@ class RouteServerIT {
     void withoutAnIndexOnlyIssuedGidsPassUntilTheEngineIsRetired() throws Exception {
         old.close();
         proxy.start();
-        String issued = JsonCodec.readOrMissing(proxy.send(AggregatedHttpRequest.of(HttpMethod.GET, Call.REST + "newGid")).content().array())
+        String issued = JsonCodec
+                .readOrMissing(
+                        proxy.send(AggregatedHttpRequest.of(HttpMethod.GET, Call.REST + "newGid")).content().array())
                 .path("gid").asText();
         assertThat(succeeds("submit", issued, "saga")).isTrue();
         assertThat(proxy.post(Call.REST + "prepareWorkflow", "{'gid': '" + gid + "'}").contentUtf8())

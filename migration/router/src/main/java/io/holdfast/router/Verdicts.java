@@ -76,7 +76,9 @@ final class Verdicts {
             return Told.rejected(reason);
         }
         if (row.state().isClosed()) {
-            return row.state() == RowState.COMMITTED ? Told.committed() : Told.rejected(reason.isEmpty() ? "rolled_back" : reason);
+            return row.state() == RowState.COMMITTED
+                    ? Told.committed()
+                    : Told.rejected(reason.isEmpty() ? "rolled_back" : reason);
         }
         return null;
     }

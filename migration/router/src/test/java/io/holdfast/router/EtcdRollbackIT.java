@@ -64,7 +64,8 @@ class EtcdRollbackIT {
     }
 
     private void rollBackTo(String document) {
-        assertThat(Journals.enterUntyped(database, SERVICE, table.latest().revision(), document, null, null, "ann", "errors")).isTrue();
+        assertThat(Journals.enterUntyped(database, SERVICE, table.latest().revision(), document, null, null, "ann",
+                "errors")).isTrue();
     }
 
     @Test
@@ -154,7 +155,8 @@ class EtcdRollbackIT {
 
         assertThat(activeAfter("7", 11, percent(80))).isEqualTo(EMPTY);
         assertThat(
-                new RulesFromEtcd(new RulesTable(database, SERVICE), availability).replacement(new Reading("7", 11, 11, percent(80))))
+                new RulesFromEtcd(new RulesTable(database, SERVICE), availability)
+                        .replacement(new Reading("7", 11, 11, percent(80))))
                 .contains(EMPTY);
     }
 

@@ -212,8 +212,10 @@ class InterleavingsIT {
             for (Future<?> one : all) {
                 one.get();
                 long revision = rules.latest().revision();
-                rules.enter(revision, Change.override("{\"rules\": [{\"upstream\": \"new\", \"weight\": " + revision * 37 % 101 + "}]}",
-                "test", "test"));
+                rules.enter(revision,
+                        Change.override(
+                                "{\"rules\": [{\"upstream\": \"new\", \"weight\": " + revision * 37 % 101 + "}]}",
+                                "test", "test"));
             }
         } finally {
             clients.shutdownNow();

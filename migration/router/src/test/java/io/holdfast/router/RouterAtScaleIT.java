@@ -70,9 +70,11 @@ class RouterAtScaleIT {
     }
 
     private void share(int percent) {
-        assertThat(rules.enter(rules.latest().revision(), Change.override("{\"rules\": [{\"upstream\": \"new\", \"weight\": " + percent
-                + "}], \"default\": \"old\"}",
-                "test", "test"))).isTrue();
+        assertThat(rules.enter(rules.latest().revision(),
+                Change.override("{\"rules\": [{\"upstream\": \"new\", \"weight\": " + percent
+                        + "}], \"default\": \"old\"}",
+                        "test", "test")))
+                .isTrue();
     }
 
     /** Sorted times of requests that come one after the other. */
@@ -93,10 +95,11 @@ class RouterAtScaleIT {
     void journalAndCopiesCostLittle() {
         share(50);
         long[] alone = micros("alone-");
-        assertThat(rules.enter(rules.latest().revision(), Change.override("{\"rules\": [{\"upstream\": \"new\", \"weight\": 50}],"
-                + " \"default\": \"old\", \"shadow\": {\"upstream\": \"new\", \"weight\": 100}}",
-                "test",
-                "test")))
+        assertThat(rules.enter(rules.latest().revision(),
+                Change.override("{\"rules\": [{\"upstream\": \"new\", \"weight\": 50}],"
+                        + " \"default\": \"old\", \"shadow\": {\"upstream\": \"new\", \"weight\": 100}}",
+                        "test",
+                        "test")))
                 .isTrue();
         long[] copied = micros("copied-");
         int half = alone.length / 2;

@@ -68,7 +68,9 @@ class RulesIT {
         AtomicInteger connections = new AtomicInteger();
         beforeEach.set(() -> {
             if (connections.incrementAndGet() == 2) {
-                assertThat(Journals.enterUntyped(database, SERVICE, 1, ALL, null, "7:11", "etcd", "the key was changed")).isTrue();
+                assertThat(
+                        Journals.enterUntyped(database, SERVICE, 1, ALL, null, "7:11", "etcd", "the key was changed"))
+                        .isTrue();
                 assertThat(Journals.enterUntyped(database, SERVICE, 2, "{}", null, null, "ann", "back")).isTrue();
             }
         });

@@ -91,7 +91,7 @@ final class ConsoleBench implements Benchmark {
                 new Figure(slowest, "ms",
                         String.format(Locale.ROOT, "slowest query with %,d archived and %,d unfinished transactions",
                                 run.transactions(), unfinished)),
-                slowest / baseline, details,  conditions.ended());
+                slowest / baseline, details, conditions.ended());
     }
 
     /** Includes the first request, which finds no cache or index. */
@@ -122,7 +122,7 @@ final class ConsoleBench implements Benchmark {
             }, run.progress());
             return BenchResult.ofRounds("console-open", "Sagas of " + CALLERS + " callers",
                     "the same with " + CONSOLES + " open consoles",
-                    rounds,  conditions.ended());
+                    rounds, conditions.ended());
         }
     }
 }

@@ -29,21 +29,22 @@ final class GroupBench implements Benchmark {
     @Override
     public List<BenchResult> run(Run run) throws Exception {
         Conditions conditions = run.conditions();
-        try (ChildJvm bare = run.child(ChildMain.Task.BARE_GROUP, run.newData( "bare"));
-                ChildJvm nodes = run.child(ChildMain.Task.ENGINE_GROUP, run.newData( "nodes"));
-                ChildJvm single = run.child(ChildMain.Task.ENGINE, run.newData( "single"))) {
+        try (ChildJvm bare = run.child(ChildMain.Task.BARE_GROUP, run.newData("bare"));
+                ChildJvm nodes = run.child(ChildMain.Task.ENGINE_GROUP, run.newData("nodes"));
+                ChildJvm single = run.child(ChildMain.Task.ENGINE, run.newData("single"))) {
             CommandRounds.awaitReady(bare);
             CommandRounds.awaitReady(nodes);
             CommandRounds.awaitReady(single);
             Rounds rounds = Rounds.take(
                     new Rounds.Plan(CALLERS, Math.max(LEAST_SECONDS, run.seconds() / SHARE), run.warmUpMillis()),
-                    plan -> measureRound(bare, plan), plan -> measureRound(nodes, plan), plan -> measureRound(single, plan), run.progress());
+                    plan -> measureRound(bare, plan), plan -> measureRound(nodes, plan),
+                    plan -> measureRound(single, plan), run.progress());
             return List.of(BenchResult.ofRounds("group",
                     "durable records of " + Shapes.meanCommandBytes() + " B, batched, in three plain Ratis peers, "
                             + CALLERS + " callers",
                     "durable commands, two for each two-branch TCC without calls, on three nodes, " + CALLERS
                             + " callers",
-                    rounds,  conditions.ended())
+                    rounds, conditions.ended())
                     .with("single_per_s", rounds.other().opsPerSecond()).with("ratio_to_single", rounds.ratioToOther())
                     .with("single_p50_us", rounds.other().p50Micros())
                     .with("single_cpu_us", rounds.other().cpuMicrosPerOp()));

@@ -32,7 +32,7 @@ final class HeapBench implements Benchmark {
                     new Figure(bytes, "B", String.format(Locale.ROOT,
                             "heap per unfinished transaction: live set with %,d minus that with %,d", transactions,
                             transactions / 2)),
-                     conditions.ended())
+                    conditions.ended())
                     .with("transactions", transactions).with("live_set_bytes", result.allBytes()));
         }
     }

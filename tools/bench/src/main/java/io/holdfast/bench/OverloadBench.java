@@ -66,7 +66,8 @@ final class OverloadBench implements Benchmark {
         return peak;
     }
 
-    private static Sample sample(List<Sample> earlier, int seconds, long useful, HoldfastServer server) throws IOException {
+    private static Sample sample(List<Sample> earlier, int seconds, long useful, HoldfastServer server)
+            throws IOException {
         server.process().requireAlive();
         Sample last = earlier.isEmpty() ? new Sample(0, 0, 0, 0) : earlier.getLast();
         return new Sample(seconds, useful, (useful - last.useful) / (seconds - last.seconds),

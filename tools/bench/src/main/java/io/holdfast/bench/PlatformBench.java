@@ -39,7 +39,8 @@ final class PlatformBench implements Benchmark {
     @Override
     public List<BenchResult> run(Run run) throws Exception {
         String token = Tokens.create();
-        Path settings = Files.writeString(run.directory().resolve("settings.yaml"), SETTINGS.formatted(Tokens.sha256(token)));
+        Path settings = Files.writeString(run.directory().resolve("settings.yaml"),
+                SETTINGS.formatted(Tokens.sha256(token)));
         try (SmallServer collector = new SmallServer(() -> (target, body) -> "");
                 HoldfastServer plain = run.server("plain");
                 HoldfastServer shared = HoldfastServer.start(run.directory(), "shared", Jvms.server(run.serverMain(),
@@ -50,7 +51,8 @@ final class PlatformBench implements Benchmark {
         }
     }
 
-    private static BenchResult sagas(Run run, HoldfastServer plain, HoldfastServer shared, String token) throws Exception {
+    private static BenchResult sagas(Run run, HoldfastServer plain, HoldfastServer shared, String token)
+            throws Exception {
         Gids gids = new Gids();
         try (Participants participants = new Participants();
                 PerCaller<SagaSubmitter> anonymous = new PerCaller<>(SAGA_CALLERS,
@@ -65,7 +67,8 @@ final class PlatformBench implements Benchmark {
         }
     }
 
-    private static BenchResult tccs(Run run, HoldfastServer plain, HoldfastServer shared, String token) throws Exception {
+    private static BenchResult tccs(Run run, HoldfastServer plain, HoldfastServer shared, String token)
+            throws Exception {
         try (Holdfast anonymous = Holdfast.connect(Map.of("holdfast.server", plain.url().toString()));
                 Holdfast tenant = Holdfast
                         .connect(Map.of("holdfast.server", shared.url().toString(), "holdfast.token", token))) {

@@ -110,7 +110,7 @@ final class RestartBench implements Benchmark {
                         "start to first decision, empty directory"),
                 new Figure(millis, "ms", String.format(Locale.ROOT,
                         "the same with %,d unfinished transactions, %s", run.transactions(), cache)),
-                 conditions)
+                conditions)
                 .with("transactions", run.transactions())
                 .with("port_open_ms", Median.of(holdfast, FirstDecision::portOpenMillis))
                 .with("recovery_at_ms", Median.of(holdfast, FirstDecision::recoveryAtMillis))

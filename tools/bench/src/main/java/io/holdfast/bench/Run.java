@@ -55,7 +55,8 @@ record Run(WorkDirectory directory, String serverMain, int seconds, int transact
 
     OrderJvm orderApplication() throws IOException {
         return new OrderJvm(
-                ChildJvm.start(directory, Jvms.application(ChildMain.class), arguments(ChildMain.Task.ORDERS), progress));
+                ChildJvm.start(directory, Jvms.application(ChildMain.class), arguments(ChildMain.Task.ORDERS),
+                        progress));
     }
 
     private static List<String> arguments(ChildMain.Task task, Object... arguments) {

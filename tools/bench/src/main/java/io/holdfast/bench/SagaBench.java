@@ -22,7 +22,7 @@ import java.util.Objects;
 
 /**
  * Two-step Sagas over dtm's HTTP interface with both participants called, as users have them. Baseline: a process that makes the same calls and
- * keeps nothing. Another server with this interface can alternate with them. 
+ * keeps nothing. Another server with this interface can alternate with them.
  */
 final class SagaBench implements Benchmark {
 
@@ -73,11 +73,13 @@ final class SagaBench implements Benchmark {
             return peer == null
                     ? result
                     : result.with("peer_per_s", rounds.other().opsPerSecond())
-                            .with("peer_p50_us", rounds.other().p50Micros()).with("ratio_to_peer", rounds.ratioToOther());
+                            .with("peer_p50_us", rounds.other().p50Micros())
+                            .with("ratio_to_peer", rounds.ratioToOther());
         }
     }
 
-    private static Measured measureRound(Callers.Plan plan, CpuTime cpu, PerCaller<SagaSubmitter> sagas) throws Exception {
+    private static Measured measureRound(Callers.Plan plan, CpuTime cpu, PerCaller<SagaSubmitter> sagas)
+            throws Exception {
         Gids gids = new Gids();
         return Callers.run(plan, cpu, (caller, round) -> sagas.of(caller).submitAndWait(gids.next()));
     }

@@ -101,7 +101,8 @@ final class TenantsBench implements Benchmark {
                 new Figure(Median.of(alone), "ms",
                         "p99 latency of a tenant's two-step Sagas, at " + CALLERS * 1_000 / PERIOD_MILLIS
                                 + " per second"),
-                new Figure(Median.of(beside), "ms", "the same while another tenant " + kind.description), conditions.ended());
+                new Figure(Median.of(beside), "ms", "the same while another tenant " + kind.description),
+                conditions.ended());
     }
 
     private static double p99MillisBeside(Kind kind, Flood.Tenant noisy, Callers.Plan plan, Callers.Call order)

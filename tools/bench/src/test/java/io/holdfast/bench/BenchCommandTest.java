@@ -24,7 +24,7 @@ class BenchCommandTest {
     private Path directory;
 
     @ParameterizedTest
-    @CsvSource({"--seconds=2,3 to 3600", "--transactions=999,1000 to 10000000", 
+    @CsvSource({"--seconds=2,3 to 3600", "--transactions=999,1000 to 10000000",
             "--only=nothing,commands", "--peer=localhost:1,http://HOST:PORT", "--peer=http://h/api,http://HOST:PORT",
             "--compare=/no/such/page,a file with a table",
             "--dir=/no/such/place,an existing", "--json=/no/such/place/x.json,a file"})

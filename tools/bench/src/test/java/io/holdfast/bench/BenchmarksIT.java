@@ -109,7 +109,8 @@ class BenchmarksIT {
     @Tag("nightly")
     void sagasBesideAnotherServer() throws Exception {
         try (WorkDirectory place = WorkDirectory.create(others);
-                HoldfastServer peer = HoldfastServer.start(place, "peer", Jvms.server(PackagedServer.class.getName(), Map.of())).awaitListening()) {
+                HoldfastServer peer = HoldfastServer
+                        .start(place, "peer", Jvms.server(PackagedServer.class.getName(), Map.of())).awaitListening()) {
             List<BenchResult> rows = run(new SagaBench(List.of(2)), peer.address());
             assertThat(rows).extracting(BenchResult::name).containsExactly("saga-2");
             rows.forEach(BenchmarksIT::assertRates);
@@ -142,7 +143,7 @@ class BenchmarksIT {
         List<BenchResult> rows;
         try (WorkDirectory files = WorkDirectory.create(directory)) {
             rows = benchmark
-                    .run(new Run(files, PackagedServer.class.getName(), SECONDS, TRANSACTIONS,  peer,
+                    .run(new Run(files, PackagedServer.class.getName(), SECONDS, TRANSACTIONS, peer,
                             said::add));
         }
         assertThat(said).isNotEmpty();
@@ -162,7 +163,7 @@ class BenchmarksIT {
         assertThat(number(row, "p50_us")).isPositive().isLessThanOrEqualTo(number(row, "p99_us"));
         assertThat(number(row, "cpu_us")).isPositive();
         assertThat(number(row, "floor_cpu_us")).isPositive();
-        assertThat(row.json()).containsKeys("name", "floor", "product", "ratio", "p50_us", "p99_us", 
+        assertThat(row.json()).containsKeys("name", "floor", "product", "ratio", "p50_us", "p99_us",
                 "sync_p50_us", "load_start", "load_end", "file_system", "warm_up_ms");
     }
 

@@ -49,7 +49,7 @@ class OrdersIT {
             for (String key : List.of("application_cpu_us", "server_cpu_us", "database_cpu_us", "jit_share")) {
                 assertThat((Double) rows.getFirst().details().get(key)).as(key).isPositive();
             }
-            }
+        }
         assertThat(ProcessHandle.current().children()).filteredOn(child -> !before.contains(child))
                 .allSatisfy(child -> assertThat(child.onExit()).succeedsWithin(Duration.ofSeconds(30)));
         return rows;

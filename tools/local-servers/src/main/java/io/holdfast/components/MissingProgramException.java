@@ -6,7 +6,7 @@ public final class MissingProgramException extends Exception {
     /** @param what the missing program, as in a sentence: {@code mariadbd} */
     public MissingProgramException(String what) {
         super(what + " is not installed: run scripts/components.sh");
-        }
+    }
 
     /** For a program that exists, but cannot run on this machine. */
     public MissingProgramException(String message, Throwable cause) {

@@ -94,8 +94,9 @@ public final class WorkDirectory implements Site, AutoCloseable {
     /** Starts a process as a part of the run. The output of an earlier process with the same name is kept. */
     @Override
     public Process start(String name, ProcessBuilder builder) throws IOException {
-        return launch(builder.redirectErrorStream(true).redirectOutput(ProcessBuilder.Redirect.appendTo(log(name).toFile()))
-                .redirectInput(Path.of("/dev/null").toFile()));
+        return launch(
+                builder.redirectErrorStream(true).redirectOutput(ProcessBuilder.Redirect.appendTo(log(name).toFile()))
+                        .redirectInput(Path.of("/dev/null").toFile()));
     }
 
     /** A view whose processes have their standard input and output connected to this process. Only their errors go to the log. */

@@ -35,7 +35,8 @@ public record BatchCommand(OperatorCommand command, Selection selection, boolean
         if (confirmCount != null && !OperatorCommand.isIrreversible(command.action())) {
             throw ApiProblem.field("confirmCount", "given", "only with the action settle or cancel");
         }
-        if (command.action() == OperatorAction.CANCEL && selection instanceof Filter && !dryRun && confirmCount == null) {
+        if (command.action() == OperatorAction.CANCEL && selection instanceof Filter && !dryRun
+                && confirmCount == null) {
             throw ApiProblem.field("confirmCount", "missing",
                     "the number of matches from a dry run, or gids instead of a filter");
         }

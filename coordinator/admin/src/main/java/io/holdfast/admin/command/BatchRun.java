@@ -206,7 +206,8 @@ public final class BatchRun {
                 skippedPaused = true;
                 skippedPausedWithoutError |= transaction.branches().stream()
                         .allMatch(branch -> branch.lastError().isEmpty());
-            } else if (!filter.calls().cause().isEmpty() && !filter.calls().target().isEmpty() && filter.calls().matchesTarget(transaction)
+            } else if (!filter.calls().cause().isEmpty() && !filter.calls().target().isEmpty()
+                    && filter.calls().matchesTarget(transaction)
                     && (filter.paused() == null || filter.paused() == transaction.isPaused())) {
                 notices.add(Notice.Type.OTHER_ROWS, transaction.gid());
             } else {

@@ -36,7 +36,8 @@ public final class HealthReporter implements AutoCloseable {
     private final ScheduledExecutorService sampler = Executors
             .newSingleThreadScheduledExecutor(Thread.ofPlatform().name("holdfast-health").daemon().factory());
 
-    public HealthReporter(NodeFeatures features, LiveSettings settings, Monitoring monitoring, ParticipantRouter workers,
+    public HealthReporter(NodeFeatures features, LiveSettings settings, Monitoring monitoring,
+            ParticipantRouter workers,
             Tracing tracing, MeterRegistry meters) {
         this.features = features;
         this.settings = settings;

@@ -125,7 +125,7 @@ final class InstanceChecks {
             String version = instance.clientVersion();
             try {
                 if (ModuleDescriptor.Version.parse(version)
-                                .compareTo(ModuleDescriptor.Version.parse(serverVersion)) < 0) {
+                        .compareTo(ModuleDescriptor.Version.parse(serverVersion)) < 0) {
                     result.find(instance.service(), "The client (" + version + ") is older than the server.",
                             "Set the service's io.holdfast dependencies to " + serverVersion + ", and deploy it.",
                             SET_DEPENDENCY.then("-Dincludes=io.holdfast", "-DdepVersion=" + serverVersion));

@@ -12,4 +12,5 @@ import java.lang.annotation.Target;
 @Retention(RetentionPolicy.RUNTIME)
 @JacksonAnnotationsInside
 @JsonInclude(JsonInclude.Include.NON_DEFAULT)
-public @interface OmitEmpty {}
+public @interface OmitEmpty {
+}

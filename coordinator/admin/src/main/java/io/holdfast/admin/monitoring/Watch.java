@@ -39,7 +39,8 @@ public final class Watch implements AutoCloseable {
     private final LoggedProblem refusals = new LoggedProblem(LOG,
             "requests are being rejected with status 429: see the responses for the reason",
             "requests are no longer being rejected");
-    private final LoggedProblem leaderless = new LoggedProblem(LOG, "the cluster has no leader: requests are delayed or fail",
+    private final LoggedProblem leaderless = new LoggedProblem(LOG,
+            "the cluster has no leader: requests are delayed or fail",
             "the cluster has a leader again");
     private final LoggedProblem crowd = new LoggedProblem(LOG,
             "connection limit reached: closing idle connections to accept new ones; check ulimit -n",
@@ -141,12 +142,14 @@ public final class Watch implements AutoCloseable {
     }
 
     private LoggedProblem bound(String reason) {
-        return bounds.computeIfAbsent(reason, key -> new LoggedProblem(LOG, "this node rejects new transactions: " + key,
-                "this node accepts new transactions again; resolved: " + key));
+        return bounds.computeIfAbsent(reason,
+                key -> new LoggedProblem(LOG, "this node rejects new transactions: " + key,
+                        "this node accepts new transactions again; resolved: " + key));
     }
 
     /** Keeps an incident for each name with a present or recent problem. */
-    private static void each(Map<String, LoggedProblem> known, String field, Set<String> wrong, String begins, String ends,
+    private static void each(Map<String, LoggedProblem> known, String field, Set<String> wrong, String begins,
+            String ends,
             long nowNanos) {
         for (String name : wrong) {
             if (known.size() < MAX_NAMED) {

@@ -28,7 +28,8 @@ public final class AccessControl {
     private volatile long generation;
 
     /** @param coordinators returns the engine as a caller may use it; null while the server is starting */
-    public AccessControl(AccessPolicy policy, Function<Principal, @Nullable Coordinator> coordinators, AuditLog audit, MeterRegistry meters) {
+    public AccessControl(AccessPolicy policy, Function<Principal, @Nullable Coordinator> coordinators, AuditLog audit,
+            MeterRegistry meters) {
         this.policy = policy;
         this.coordinators = coordinators;
         this.audit = audit;

@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  * @param path    starts with a slash; visible ASCII
  * @param query   without the question mark; visible ASCII; may be empty
  */
-public record ParticipantUrl(Protocol protocol, boolean tls, String host, @Nullable InetAddress literal, int port, String path,
+public record ParticipantUrl(Protocol protocol, boolean tls, String host, @Nullable InetAddress literal, int port,
+        String path,
         String query) {
 
     /** The same URLs return at every branch and every call; so many are remembered at most. */

@@ -50,7 +50,9 @@ final class LoadShedding implements AdmissionStep {
             return pending.track(begin, chain::proceed);
         }
         return new KnownBegins(chain.lookups(), pending).isKnown(begin)
-                .thenCompose(isKnown -> isKnown ? pending.track(begin, chain::proceed) : CompletableFuture.failedFuture(bottleneck.refuse()));
+                .thenCompose(isKnown -> isKnown
+                        ? pending.track(begin, chain::proceed)
+                        : CompletableFuture.failedFuture(bottleneck.refuse()));
     }
 
     static boolean continuesAcceptedWork(Command.Begin begin) {

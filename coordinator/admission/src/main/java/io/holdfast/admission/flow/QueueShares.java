@@ -32,7 +32,8 @@ public final class QueueShares implements AdmissionStep {
 
     /** Counts the queries of a caller for its tenant. */
     public Coordinator viewFor(Coordinator next, Principal caller) {
-        return new MeteredView(next, this, searchTime, Objects.requireNonNullElse(caller.tenant(), FairShare.NO_TENANT));
+        return new MeteredView(next, this, searchTime,
+                Objects.requireNonNullElse(caller.tenant(), FairShare.NO_TENANT));
     }
 
     <T extends @Nullable Object> CompletableFuture<T> queued(String tenant, Supplier<CompletableFuture<T>> request) {

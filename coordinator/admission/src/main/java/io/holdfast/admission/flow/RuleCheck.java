@@ -54,7 +54,8 @@ final class RuleCheck {
         }
         if (begin.kindTerms() instanceof KindTerms.Message) {
             // Both prepare and submit are begins.
-            return chain.lookups().peek(begin.gid()).thenCompose(prepared -> prepared == null ? limit(begin) : chain.proceed(begin));
+            return chain.lookups().peek(begin.gid())
+                    .thenCompose(prepared -> prepared == null ? limit(begin) : chain.proceed(begin));
         }
         return limit(begin);
     }
@@ -142,7 +143,8 @@ final class RuleCheck {
 
     private CompletableFuture<Reply> start(Command.Begin begin, Verdict.Admitted admitted) {
         CompletableFuture<Command.Begin> due = new CompletableFuture<>();
-        CompletableFuture<Reply> reply = due.thenCompose(admitted.delayNanos() == 0 ? chain::proceed : this::leaveQueue);
+        CompletableFuture<Reply> reply = due
+                .thenCompose(admitted.delayNanos() == 0 ? chain::proceed : this::leaveQueue);
         pending.add(begin, reply);
         // The caller gets a copy: completing this stage from outside would skip the release.
         CompletableFuture<Reply> result = reply.whenComplete((done, failure) -> {

@@ -80,9 +80,10 @@ public final class StateShares implements AdmissionStep {
             return submitCounted(chain, tenant, change, wanted);
         }
         // A decided transaction no longer grows, and a retry must learn its outcome.
-        return chain.engine().find(change.gid()).thenCompose(view -> view != null && view.transaction().state().isUndecided()
-                ? refusal(tenant)
-                : chain.proceed(change));
+        return chain.engine().find(change.gid())
+                .thenCompose(view -> view != null && view.transaction().state().isUndecided()
+                        ? refusal(tenant)
+                        : chain.proceed(change));
     }
 
     /** Small results are free, so that a transaction can always end. */

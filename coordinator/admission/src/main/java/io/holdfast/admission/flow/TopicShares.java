@@ -39,7 +39,8 @@ public final class TopicShares implements AdmissionStep {
                 .thenCompose(topics -> submitWithinShare(tenant, put, topics, chain));
     }
 
-    private static CompletableFuture<Reply> submitWithinShare(String tenant, Command.PutValue put, List<StoredValue> topics, Chain chain) {
+    private static CompletableFuture<Reply> submitWithinShare(String tenant, Command.PutValue put,
+            List<StoredValue> topics, Chain chain) {
         List<StoredValue> own = topics.stream().filter(topic -> TenantNames.owns(tenant, topic.key())).toList();
         int before = own.stream().filter(topic -> topic.key().equals(put.key()))
                 .mapToInt(topic -> topic.value().length()).sum();

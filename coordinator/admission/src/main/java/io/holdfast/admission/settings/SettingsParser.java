@@ -56,7 +56,8 @@ public final class SettingsParser {
             }
         }
         Set<String> tenants = tenants(root, diagnostics);
-        Map<String, NamedToken> tokens = new TokenSection(tenants, diagnostics).read(root.at("tokens").entries().values());
+        Map<String, NamedToken> tokens = new TokenSection(tenants, diagnostics)
+                .read(root.at("tokens").entries().values());
         List<FlowRule> rules = new FlowRuleSection(tenants, resource -> !hasToken || tokens.containsKey(resource),
                 diagnostics)
                 .read(root.at("flow-rules").list());

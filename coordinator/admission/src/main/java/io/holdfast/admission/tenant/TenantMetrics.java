@@ -86,6 +86,7 @@ final class TenantMetrics {
                 : null;
         return meters == null
                 ? chain.proceed(command)
-                : chain.proceed(command).whenComplete((reply, failure) -> meters.counterFor(reply, failure).increment());
+                : chain.proceed(command)
+                        .whenComplete((reply, failure) -> meters.counterFor(reply, failure).increment());
     }
 }

@@ -48,7 +48,8 @@ class BeginWindowsTest {
             return later;
         }
     };
-    private final LiveSettings settings = new LiveSettings(new Settings(Set.of("noisy", "quiet"), Map.of(), List.of(), Map.of(), List.of(), null));
+    private final LiveSettings settings = new LiveSettings(
+            new Settings(Set.of("noisy", "quiet"), Map.of(), List.of(), Map.of(), List.of(), null));
     private final Chain chain = new Chain(List.of(new BeginWindows(settings, clock)), Principal.ROOT, engine, engine);
 
     @BeforeEach

@@ -239,7 +239,8 @@ class FlowControlTest {
         rules(CLOSED, "{resource: proxy, count: 0}");
 
         assertThat(submitAs(Principal.ROOT, begin("of-root"))).isCompleted().isNotCompletedExceptionally();
-        assertThat(submitAs(Principal.of("ops", Role.OPERATOR), begin("of-ops"))).isCompleted().isNotCompletedExceptionally();
+        assertThat(submitAs(Principal.of("ops", Role.OPERATOR), begin("of-ops"))).isCompleted()
+                .isNotCompletedExceptionally();
         assertThat(submitAs(Principal.of("proxy", Role.OPERATOR), begin("g")))
                 .isCompletedExceptionally();
     }

@@ -102,8 +102,8 @@ class OrdinaryYamlTest {
         for (String text : List.of(export, "flow-rules: " + export + "\nversion: 1")) {
             assertThat(parse(text).settings().flowRules())
                     .extracting(FlowRule::name, FlowRule::count, FlowRule::controlBehavior, FlowRule::warmUpPeriodSec,
-                        FlowRule::maxQueueingTimeMs)
-                .containsExactly(tuple("*/default/QPS", 40.0, ControlBehavior.DEFAULT, 10, 500));
+                            FlowRule::maxQueueingTimeMs)
+                    .containsExactly(tuple("*/default/QPS", 40.0, ControlBehavior.DEFAULT, 10, 500));
             assertThat(parse(text).warnings()).isEmpty();
         }
         assertThat(parse("[{\"resource\":\"GET:/orders/{id}\",\"count\":1}]").warnings()).singleElement().asString()

@@ -74,7 +74,8 @@ class SettingsParserTest {
         assertThat(document.settings().flowRules())
                 .extracting(FlowRule::name, FlowRule::count, FlowRule::controlBehavior, FlowRule::warmUpPeriodSec,
                         FlowRule::maxQueueingTimeMs)
-                .containsExactly(tuple("order-create-api/default/QPS", 1500.0, FlowRule.ControlBehavior.RATE_LIMITER, 30, 500));
+                .containsExactly(
+                        tuple("order-create-api/default/QPS", 1500.0, FlowRule.ControlBehavior.RATE_LIMITER, 30, 500));
         assertThat(document.warnings()).singleElement().asString()
                 .endsWith("warmUpPeriodSec has no effect here; write WARM_UP_RATE_LIMITER");
     }

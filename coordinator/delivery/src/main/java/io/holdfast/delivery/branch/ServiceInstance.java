@@ -33,8 +33,9 @@ final class ServiceInstance {
         this.session = session;
         this.service = session.hello().name();
         this.phaseOneSlots = PhaseOneSlots.of(session.hello().slots());
-        session.hello().branches().forEach(branch -> fencesByBranch.computeIfAbsent(branch.name(), name -> new ArrayList<>())
-                .add(branch.fence()));
+        session.hello().branches()
+                .forEach(branch -> fencesByBranch.computeIfAbsent(branch.name(), name -> new ArrayList<>())
+                        .add(branch.fence()));
         fencesByBranch.values().stream().filter(fences -> fences.size() > 1).forEach(fences -> fences.remove(""));
     }
 

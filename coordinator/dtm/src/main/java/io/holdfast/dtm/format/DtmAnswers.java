@@ -134,7 +134,8 @@ public final class DtmAnswers {
             case NOT_FOUND, WRONG_STATE, MODE_CONFLICT, DECISION_CONFLICT -> stored == null
                     ? notPrepared(gid)
                     : unlessRolledBack(stored, cannotText("register a branch", stored), notPrepared(gid));
-            case BRANCH_CONFLICT -> error("branch " + branch + " of gid " + gid + " is registered already, with other contents");
+            case BRANCH_CONFLICT ->
+                error("branch " + branch + " of gid " + gid + " is registered already, with other contents");
             default -> refused(refused);
         };
     }
@@ -156,8 +157,9 @@ public final class DtmAnswers {
 
     public static DtmResult notSubmitted(String gid, TransType transType, Reply.Refused refused) {
         return refused.code() == ErrorCode.NOT_FOUND && refused.transaction() == null
-                ? failure("no trans with gid: " + gid + " found: prepare it first, or its outcome was forgotten after its"
-                        + " retention. FAILURE")
+                ? failure(
+                        "no trans with gid: " + gid + " found: prepare it first, or its outcome was forgotten after its"
+                                + " retention. FAILURE")
                 : refused(refused, stored -> cannotSubmit(stored, transType));
     }
 

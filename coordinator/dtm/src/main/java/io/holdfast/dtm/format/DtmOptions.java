@@ -21,7 +21,6 @@ import java.util.List;
  */
 public record DtmOptions(long deadlineMillis, CallPolicy policy, Attributes attributes) {
 
-
     /** A label, for branches that are registered later. It is stored, so its name stays. */
     private static final String PROTOCOL = "protocol";
 

@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
  * @param protocol dtm's word for the protocol by which it came
  * @param executor builds large answers, because the engine completes its futures on the thread of the core
  */
-public record DtmRequest(Coordinator coordinator, RequestHeaders headers, DtmBody body, String protocol, Executor executor) {
+public record DtmRequest(Coordinator coordinator, RequestHeaders headers, DtmBody body, String protocol,
+        Executor executor) {
 
     public static final String HTTP = "http";
     public static final String JSON_RPC = "json-rpc";

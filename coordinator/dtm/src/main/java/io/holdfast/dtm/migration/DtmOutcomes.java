@@ -114,7 +114,7 @@ final class DtmOutcomes {
                     .thenCompose(reply -> switch (reply.ofTransaction()) {
                         case Reply.Done done ->
                             completedFuture(
-                                            done.changed() ? Effect.COPIED : existing(done.transaction(), begin));
+                                    done.changed() ? Effect.COPIED : existing(done.transaction(), begin));
                         // Another spelling of the gid is in use.
                         case Reply.Refused refused when refused.code() == ErrorCode.INVALID ->
                             completedFuture(Effect.CONFLICT);

@@ -35,14 +35,16 @@ public final class DtmOperations {
     }
 
     /** This protocol can neither confirm a retry that compensates a state machine, nor show what a settlement leaves behind. */
-    private static CompletableFuture<DtmResult> operate(DtmRequest request, String gid, OperatorAction action, String reason) {
+    private static CompletableFuture<DtmResult> operate(DtmRequest request, String gid, OperatorAction action,
+            String reason) {
         return request.coordinator().peek(gid).thenCompose(found -> found != null && found.hasResources()
                 ? completedFuture(new DtmResult.Refused(ErrorCode.WRONG_STATE,
                         "this is a Seata transaction; use holdfast tx retry or tx settle", null))
                 : submit(request, gid, action, reason));
     }
 
-    private static CompletableFuture<DtmResult> submit(DtmRequest request, String gid, OperatorAction action, String reason) {
+    private static CompletableFuture<DtmResult> submit(DtmRequest request, String gid, OperatorAction action,
+            String reason) {
         Command.Operate order = new Command.Operate(gid, action, ACTOR, reason);
         return request.coordinator().submit(order)
                 .thenApply(reply -> switch (reply.ofTransaction()) {

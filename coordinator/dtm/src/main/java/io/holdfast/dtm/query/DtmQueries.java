@@ -54,8 +54,9 @@ public final class DtmQueries {
                             : page(List.of(view.transaction()), List.of(view.ordinal()), ""),
                     query.executor());
         }
-        return new DtmListing(query.coordinator(), listQuery(query), query.executor()).page().thenApplyAsync(DtmQueries::page,
-                query.executor())
+        return new DtmListing(query.coordinator(), listQuery(query), query.executor()).page()
+                .thenApplyAsync(DtmQueries::page,
+                        query.executor())
                 .exceptionallyCompose(failure -> CompletableFuture
                         .failedFuture(failure.getCause() instanceof Coordinator.InvalidCursor invalid
                                 ? DtmProblem.field("position", invalid.cursor(),

@@ -35,7 +35,8 @@ public final class DtmValues {
         String key = query.text("key");
         return values(query, key, key.isEmpty() ? Integer.MAX_VALUE : 1)
                 .thenApplyAsync(found -> DtmHttp.ok(json(
-                        found.stream().filter(value -> key.isEmpty() || value.key().equals(key)).toList())), query.executor());
+                        found.stream().filter(value -> key.isEmpty() || value.key().equals(key)).toList())),
+                        query.executor());
     }
 
     private static CompletableFuture<List<StoredValue>> values(DtmQuery query,

@@ -23,7 +23,8 @@ public record DtmBegins(AddressGuard guard, DtmGidCase gids) {
     }
 
     /** Submits a command unless the address of one of the calls is rejected. */
-    public CompletableFuture<Reply> ifAllowed(String gid, List<BranchSpec> calls, Supplier<CompletableFuture<Reply>> submit) {
+    public CompletableFuture<Reply> ifAllowed(String gid, List<BranchSpec> calls,
+            Supplier<CompletableFuture<Reply>> submit) {
         return guard.check(gid, calls).thenCompose(rejected -> rejected == null
                 ? submit.get()
                 : completedFuture(Reply.refused(rejected.code(), String.valueOf(rejected.getMessage()), null)));

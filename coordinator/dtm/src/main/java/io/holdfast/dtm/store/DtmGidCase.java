@@ -21,7 +21,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class DtmGidCase {
 
-
     private final StoredFlag ignored = new StoredFlag("ignore-gid-case");
 
     public StoredFlag flag() {
@@ -80,7 +79,8 @@ public final class DtmGidCase {
     private static Command.Begin withKey(Command.Begin begin) {
         Attributes given = begin.attributes();
         return new Command.Begin(begin.gid(), begin.mode(), begin.deadlineMillis(), begin.policy(), begin.order(),
-                new Attributes(given.wire(), given.traceparent(), DtmIds.businessKey(begin.gid()), given.customData(), given.headers(),
+                new Attributes(given.wire(), given.traceparent(), DtmIds.businessKey(begin.gid()), given.customData(),
+                        given.headers(),
                         given.waitResult(), given.labels()),
                 begin.branches(), begin.lookedAt(), begin.kindTerms(), begin.imported());
     }

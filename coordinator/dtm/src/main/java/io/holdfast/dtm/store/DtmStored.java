@@ -32,7 +32,8 @@ public final class DtmStored {
         });
     }
 
-    public static CompletableFuture<@Nullable StoredValue> value(Coordinator coordinator, String namespace, String key) {
+    public static CompletableFuture<@Nullable StoredValue> value(Coordinator coordinator, String namespace,
+            String key) {
         return coordinator.values(namespace, key, 1)
                 .thenApply(found -> found.isEmpty() || !found.getFirst().key().equals(key) ? null : found.getFirst());
     }

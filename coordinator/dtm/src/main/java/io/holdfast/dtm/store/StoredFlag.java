@@ -56,6 +56,7 @@ public final class StoredFlag {
 
     /** 0 if there is no value. */
     private CompletableFuture<Long> version(Coordinator coordinator) {
-        return DtmStored.value(coordinator, DtmNamespaces.FLAGS, key).thenApply(value -> value == null ? 0 : value.version());
+        return DtmStored.value(coordinator, DtmNamespaces.FLAGS, key)
+                .thenApply(value -> value == null ? 0 : value.version());
     }
 }

@@ -84,7 +84,8 @@ final class DtmMessage {
     }
 
     private static Reply otherContent(Transaction stored) {
-        return Reply.refused(TransType.of(stored) == TransType.MSG ? ErrorCode.BRANCH_CONFLICT : ErrorCode.MODE_CONFLICT,
+        return Reply.refused(
+                TransType.of(stored) == TransType.MSG ? ErrorCode.BRANCH_CONFLICT : ErrorCode.MODE_CONFLICT,
                 "the gid is in use", stored);
     }
 
@@ -170,9 +171,10 @@ final class DtmMessage {
     }
 
     private static DtmResult refused(Reply.Refused refused, BiFunction<Transaction, TransType, DtmResult> conflict) {
-        return DtmAnswers.refused(refused, stored -> refused.code() == ErrorCode.BRANCH_CONFLICT && !stored.state().isFinished()
-                ? DtmAnswers.taken(stored)
-                : conflict.apply(stored, TransType.MSG));
+        return DtmAnswers.refused(refused,
+                stored -> refused.code() == ErrorCode.BRANCH_CONFLICT && !stored.state().isFinished()
+                        ? DtmAnswers.taken(stored)
+                        : conflict.apply(stored, TransType.MSG));
     }
 
     /** Also succeeds if the callback has already sent the message. */

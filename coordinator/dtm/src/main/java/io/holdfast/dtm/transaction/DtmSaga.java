@@ -42,7 +42,8 @@ final class DtmSaga {
                 options.policy(), DtmSagaOrder.of(options, branches.size()), options.attributes(), branches);
         return begins.begin(request, begin).thenCompose(reply -> switch (reply.ofTransaction()) {
             case Reply.Done done -> submitted(request, begin, patience, done);
-            case Reply.Refused refused -> completedFuture(DtmAnswers.refused(refused, stored -> DtmAnswers.cannotSubmit(stored, TransType.SAGA)));
+            case Reply.Refused refused ->
+                completedFuture(DtmAnswers.refused(refused, stored -> DtmAnswers.cannotSubmit(stored, TransType.SAGA)));
         });
     }
 

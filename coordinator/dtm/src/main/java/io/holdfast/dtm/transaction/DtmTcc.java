@@ -69,7 +69,8 @@ final class DtmTcc {
                     .as(isXa ? KindTerms.XA : KindTerms.TCC);
             return begins.begin(request, begin).thenApply(reply -> switch (reply.ofTransaction()) {
                 case Reply.Done done -> prepared(begin, type, done);
-                case Reply.Refused refused -> DtmAnswers.refused(refused, stored -> DtmAnswers.cannotPrepare(stored, type));
+                case Reply.Refused refused ->
+                    DtmAnswers.refused(refused, stored -> DtmAnswers.cannotPrepare(stored, type));
             });
         });
     }
@@ -133,23 +134,24 @@ final class DtmTcc {
         String gid = DtmIds.gid(request.body());
         boolean waits = request.body().flag("wait_result");
         long patience = DtmOptions.patienceMillis(request.body());
-        return confirm(request, gid, type.kind(), DtmOptions.atSubmit(request)).thenCompose(reply -> switch (reply.ofTransaction()) {
-            case Reply.Done done -> {
-                // A confirm becomes a cancel if the Try of a joined service is missing.
-                State state = done.transaction().state();
-                if (state == State.CONFIRMED && reruns.contains(gid)) {
-                    // The other run has committed this run's branches.
-                    yield completedFuture(DtmAnswers.success());
-                }
-                if (state.decision() == Decision.CANCEL || !done.changed() && state != State.CONFIRMING) {
-                    yield completedFuture(DtmAnswers.submittedBefore(done.transaction(), type));
-                }
-                yield waits
-                        ? DtmWait.forTcc(request.coordinator(), done.transaction(), patience)
-                        : completedFuture(DtmAnswers.success());
-            }
-            case Reply.Refused refused -> completedFuture(DtmAnswers.notSubmitted(gid, type, refused));
-        });
+        return confirm(request, gid, type.kind(), DtmOptions.atSubmit(request))
+                .thenCompose(reply -> switch (reply.ofTransaction()) {
+                    case Reply.Done done -> {
+                        // A confirm becomes a cancel if the Try of a joined service is missing.
+                        State state = done.transaction().state();
+                        if (state == State.CONFIRMED && reruns.contains(gid)) {
+                            // The other run has committed this run's branches.
+                            yield completedFuture(DtmAnswers.success());
+                        }
+                        if (state.decision() == Decision.CANCEL || !done.changed() && state != State.CONFIRMING) {
+                            yield completedFuture(DtmAnswers.submittedBefore(done.transaction(), type));
+                        }
+                        yield waits
+                                ? DtmWait.forTcc(request.coordinator(), done.transaction(), patience)
+                                : completedFuture(DtmAnswers.success());
+                    }
+                    case Reply.Refused refused -> completedFuture(DtmAnswers.notSubmitted(gid, type, refused));
+                });
     }
 
     /**

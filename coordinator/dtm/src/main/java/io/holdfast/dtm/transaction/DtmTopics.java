@@ -214,7 +214,8 @@ public final class DtmTopics {
         Map<String, CompletableFuture<List<Subscriber>>> topics = new LinkedHashMap<>();
         for (BranchSpec step : steps) {
             if (isNamedBy(step)) {
-                topics.computeIfAbsent(name(step), topic -> DtmStored.value(coordinator, NAMESPACE, topic).thenApply(DtmTopics::subscribers));
+                topics.computeIfAbsent(name(step),
+                        topic -> DtmStored.value(coordinator, NAMESPACE, topic).thenApply(DtmTopics::subscribers));
             }
         }
         return CompletableFuture.allOf(topics.values().toArray(CompletableFuture[]::new)).thenCompose(found -> {

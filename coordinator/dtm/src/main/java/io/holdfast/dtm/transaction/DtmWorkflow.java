@@ -78,7 +78,8 @@ public final class DtmWorkflow {
                         .thenCompose(first -> xaDelay.afterResume(first, () -> progress(request, done.transaction())));
             case Reply.Done done -> completedFuture(DtmAnswers.taken(done.transaction()));
             case Reply.Refused refused ->
-                completedFuture(DtmAnswers.refused(refused, stored -> DtmAnswers.otherType(stored, TransType.WORKFLOW)));
+                completedFuture(
+                        DtmAnswers.refused(refused, stored -> DtmAnswers.otherType(stored, TransType.WORKFLOW)));
         });
     }
 
@@ -115,9 +116,9 @@ public final class DtmWorkflow {
                 for (DtmStep step : DtmStep.of(view)) {
                     if (step.hasCorruptedResult()) {
                         return completedFuture(DtmAnswers.error("the workflow cannot be resumed: step "
-                                        + step.branchId()
-                                        + " returned U+FFFD, which the client substitutes for invalid UTF-8."
-                                        + " Use gRPC or Base64 for such results, and settle this workflow manually"));
+                                + step.branchId()
+                                + " returned U+FFFD, which the client substitutes for invalid UTF-8."
+                                + " Use gRPC or Base64 for such results, and settle this workflow manually"));
                     }
                 }
             }

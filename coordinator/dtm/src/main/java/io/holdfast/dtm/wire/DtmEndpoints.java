@@ -92,8 +92,9 @@ public final class DtmEndpoints {
     }
 
     private static void post(Endpoints endpoints, String name, DtmHandlers.Handler handler) {
-        endpoints.post(PREFIX + name, name, request -> handler.answer(DtmRequest.of(request, DtmBody.parse(request.body()), DtmRequest.HTTP))
-                .thenApply(DtmHttp::response));
+        endpoints.post(PREFIX + name, name,
+                request -> handler.answer(DtmRequest.of(request, DtmBody.parse(request.body()), DtmRequest.HTTP))
+                        .thenApply(DtmHttp::response));
     }
 
     private void topic(Endpoints endpoints, HttpMethod method, String path, String command,
@@ -115,8 +116,10 @@ public final class DtmEndpoints {
         ServiceRequestContext route = Objects.requireNonNull(request.route(), "it comes by its route");
         QueryParams parameters = route.queryParams();
         String inPath = route.pathParam("topic");
-        return handler.answer(DtmRequest.of(request, DtmGrpcRequests.topic(inPath == null ? parameters.get("topic", "") : inPath, parameters.get("url", ""),
-                        parameters.get("remark", "")), DtmRequest.HTTP)).thenApply(DtmHttp::response);
+        return handler.answer(DtmRequest.of(request,
+                DtmGrpcRequests.topic(inPath == null ? parameters.get("topic", "") : inPath, parameters.get("url", ""),
+                        parameters.get("remark", "")),
+                DtmRequest.HTTP)).thenApply(DtmHttp::response);
     }
 
     /** Some of dtm's GET requests change state. A page of another origin can make a browser send one without the Origin header. */

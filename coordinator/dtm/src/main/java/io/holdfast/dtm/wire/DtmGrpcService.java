@@ -150,7 +150,8 @@ final class DtmGrpcService extends DtmImplBase {
             return;
         }
         ServiceRequestContext context = ServiceRequestContext.current();
-        CompletableFuture<Void> unused = RequestMemory.of(context).keptUntil(completedFuture(context.request().headers())
+        CompletableFuture<Void> unused = RequestMemory.of(context).keptUntil(completedFuture(
+                context.request().headers())
                 .thenComposeAsync(
                         headers -> DtmHandlers.run(context.path(),
                                 () -> handler.answer(new DtmRequest(tracing.forRequest(coordinator, headers), headers,

@@ -178,7 +178,8 @@ public final class StoredDecoder {
                 case StoredTransaction.FAILED_ATTEMPTS_FIELD_NUMBER -> failedAttempts = in.int32();
                 case StoredTransaction.REASON_FIELD_NUMBER -> reason = in.text();
                 case StoredTransaction.ATTRIBUTES_FIELD_NUMBER ->
-                    attributes = CommandDecoder.attributes(io.holdfast.wire.log.v1.Attributes.parseFrom(in.bytes()), texts);
+                    attributes = CommandDecoder.attributes(io.holdfast.wire.log.v1.Attributes.parseFrom(in.bytes()),
+                            texts);
                 case StoredTransaction.POLICY_FIELD_NUMBER ->
                     policy = CommandDecoder.policy(io.holdfast.wire.log.v1.CallPolicy.parseFrom(in.bytes()));
                 case StoredTransaction.ORDER_FIELD_NUMBER ->

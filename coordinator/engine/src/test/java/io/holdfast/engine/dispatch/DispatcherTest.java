@@ -524,7 +524,8 @@ class DispatcherTest {
         bench.run(10_000);
         bench.dispatcher.withdraw(all);
         bench.run(1_000);
-        assertThat(bench.dispatcher.figures().openTargets()).as("its breaker is remembered a little longer").isEqualTo(1);
+        assertThat(bench.dispatcher.figures().openTargets()).as("its breaker is remembered a little longer")
+                .isEqualTo(1);
         bench.run(60_000);
         assertThat(bench.dispatcher.idleNanos()).isPositive();
         bench.clock.advanceMillis(60_000);

@@ -17,7 +17,8 @@ class TenantCallsTest {
         for (int host = 0; host < 100; host++) {
             owe("hangs" + host + ":1", "noisy:" + host + "-", 100);
         }
-        assertThat(bench.run(5_000).dispatcher.figures().inFlight()).isEqualTo(DispatchOptions.DEFAULT.maxInFlight() / 2);
+        assertThat(bench.run(5_000).dispatcher.figures().inFlight())
+                .isEqualTo(DispatchOptions.DEFAULT.maxInFlight() / 2);
         assertThat(bench.dispatcher.figures().waitingForRoom()).isPositive();
 
         owe("shop:1", "quiet:", 10);

@@ -135,7 +135,8 @@ public final class NativeApi {
                 .thenApply(done -> CommandLog.done(command.forGid(gid), done));
     }
 
-    public CompletableFuture<BatchCommand.Result> operateAll(Session session, Coordinator coordinator, BatchCommand batch) {
+    public CompletableFuture<BatchCommand.Result> operateAll(Session session, Coordinator coordinator,
+            BatchCommand batch) {
         return new BatchRun(session, coordinator, batch, consequences).run();
     }
 }

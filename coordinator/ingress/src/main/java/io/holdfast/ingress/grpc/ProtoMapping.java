@@ -50,8 +50,10 @@ final class ProtoMapping {
             return new Binding(accessor, null, new ProtoMapping(component.getType(), message));
         }
         if (field == null) {
-            throw new IllegalArgumentException(component.getDeclaringRecord().getSimpleName() + "." + component.getName()
-                    + " needs the field " + fieldName(component) + " in message " + message.getName() + ", or @RestOnly");
+            throw new IllegalArgumentException(
+                    component.getDeclaringRecord().getSimpleName() + "." + component.getName()
+                            + " needs the field " + fieldName(component) + " in message " + message.getName()
+                            + ", or @RestOnly");
         }
         Class<?> type = component.getGenericType() instanceof ParameterizedType list
                 ? (Class<?>) list.getActualTypeArguments()[0]
@@ -103,7 +105,8 @@ final class ProtoMapping {
         }
     }
 
-    private static Object convert(Object value, FieldDescriptor field, @Nullable ProtoMapping nested, Message.Builder to) {
+    private static Object convert(Object value, FieldDescriptor field, @Nullable ProtoMapping nested,
+            Message.Builder to) {
         return switch (value) {
             case Record view -> Objects.requireNonNull(nested).copy(view, to.newBuilderForField(field)).build();
             case Instant time -> time.toEpochMilli();

@@ -90,7 +90,8 @@ final class ProtoOperations {
         Coordinator traced = tracing.forRequest(coordinator,
                 GrpcTrace.ofDecision(request.getTraceparent(), request.getTracestate(), metadata));
         return api.operations()
-                .resolve(traced, request.getGid(), ProtoEnum.DECISION.required(request.getDecisionValue()), request.getReason())
+                .resolve(traced, request.getGid(), ProtoEnum.DECISION.required(request.getDecisionValue()),
+                        request.getReason())
                 .thenCompose(done -> afterWait(coordinator, done, request.getWaitMillis()));
     }
 

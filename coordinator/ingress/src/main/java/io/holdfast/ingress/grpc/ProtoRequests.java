@@ -67,7 +67,8 @@ final class ProtoRequests {
         from.getLabelsMap().forEach((name, value) -> labels.add(new Label(name, value)));
         List<Header> headers = new ArrayList<>();
         from.getHeadersMap().forEach((name, value) -> headers.add(new Header(name, value)));
-        return new Beginning(WIRE, from.getGid(), from.getBusinessKey(), Objects.requireNonNullElse(ProtoEnum.MODE.optional(from.getModeValue()), Mode.TCC),
+        return new Beginning(WIRE, from.getGid(), from.getBusinessKey(),
+                Objects.requireNonNullElse(ProtoEnum.MODE.optional(from.getModeValue()), Mode.TCC),
                 from.hasDeadlineMillis() ? from.getDeadlineMillis() : null, labels, trace.addedTo(headers),
                 from.hasPolicy() ? policy(from.getPolicy()) : PolicyRequest.DEFAULT, from.getGraph(),
                 branches(from.getBranchesList()), trace.traceparentOrNew(), from.getParentGid());
@@ -137,7 +138,8 @@ final class ProtoRequests {
         return new BatchCommand(
                 BatchCommand.commandOf(action, from.getActor(), from.getReason(), from.getDryRun()),
                 new BatchCommand.Filter(filter.getStatesValueList().stream().map(ProtoEnum.STATE::required).toList(),
-                        ProtoEnum.MODE.optional(filter.getModeValue()), time("filter.fromUnixMillis", filter.getFromUnixMillis()),
+                        ProtoEnum.MODE.optional(filter.getModeValue()),
+                        time("filter.fromUnixMillis", filter.getFromUnixMillis()),
                         time("filter.toUnixMillis", filter.getToUnixMillis()),
                         filter.hasNeedsAttention() ? filter.getNeedsAttention() : null,
                         filter.hasPaused() ? filter.getPaused() : null,

@@ -44,7 +44,8 @@ final class ProtoViews {
     }
 
     static io.holdfast.rpc.v1.Transaction details(TransactionView found) {
-        return DETAILS.copy(DetailView.of(found, new LockViews(false)), io.holdfast.rpc.v1.Transaction.newBuilder()).build();
+        return DETAILS.copy(DetailView.of(found, new LockViews(false)), io.holdfast.rpc.v1.Transaction.newBuilder())
+                .build();
     }
 
     static OperateAllReply batch(BatchCommand.Result result) {

@@ -30,7 +30,6 @@ public final class ServerMetrics implements AutoCloseable {
     private static final Duration[] LATENCY_BOUNDS = {Duration.ofMillis(1), Duration.ofMillis(5), Duration.ofMillis(20),
             Duration.ofMillis(100), Duration.ofMillis(500), Duration.ofSeconds(3), Duration.ofSeconds(30)};
 
-
     private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     private final ConcurrentHashMap<Served, Timer> timers = new ConcurrentHashMap<>();
     private final ConcurrentHashMap<Called, Timer> grpcTimers = new ConcurrentHashMap<>();

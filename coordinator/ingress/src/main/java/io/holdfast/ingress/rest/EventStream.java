@@ -17,7 +17,8 @@ final class EventStream {
     private @Nullable ObjectNode sent;
 
     EventStream(HttpResponseWriter to, EventExecutor loop) {
-        this.writer = new EventWriter(to, loop, "the transaction is not finished, reconnect to continue", this::sendNewest);
+        this.writer = new EventWriter(to, loop, "the transaction is not finished, reconnect to continue",
+                this::sendNewest);
     }
 
     EventWriter writer() {

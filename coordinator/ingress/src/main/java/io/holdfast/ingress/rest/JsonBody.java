@@ -193,7 +193,8 @@ final class JsonBody {
 
     /** Converts each entry of an object whose names the client chooses and whose values are texts; empty if absent. */
     <T> List<T> textEntries(String name, BiFunction<String, String, T> convert) {
-        return entries(name, (key, value) -> convert.apply(key, text(where + name + "." + ApiProblem.shown(key), value)));
+        return entries(name,
+                (key, value) -> convert.apply(key, text(where + name + "." + ApiProblem.shown(key), value)));
     }
 
     /** Converts each entry of an object whose names the client chooses; empty if absent. */

@@ -38,6 +38,7 @@ public final class MonitoringEndpoints {
     }
 
     private static RestRoutes.Handler report(Function<RestRequest, CompletableFuture<ObjectNode>> query) {
-        return RestRoutes.withoutQuery(request -> query.apply(request).thenApplyAsync(RestAnswers::ok, request.readers()));
+        return RestRoutes
+                .withoutQuery(request -> query.apply(request).thenApplyAsync(RestAnswers::ok, request.readers()));
     }
 }

@@ -25,7 +25,8 @@ final class RestAnswers {
 
     /** The status code tells whether the transaction has finished. */
     static AggregatedHttpResponse state(Transaction transaction, Object body) {
-        return Answers.json(transaction.state().isFinished() ? HttpStatus.OK : HttpStatus.ACCEPTED, ApiJson.bytes(body));
+        return Answers.json(transaction.state().isFinished() ? HttpStatus.OK : HttpStatus.ACCEPTED,
+                ApiJson.bytes(body));
     }
 
     static AggregatedHttpResponse created(Transaction transaction, Object body) {

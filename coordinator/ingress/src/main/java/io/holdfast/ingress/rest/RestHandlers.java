@@ -55,7 +55,9 @@ final class RestHandlers {
     }
 
     private static AggregatedHttpResponse begun(Reply.Done done) {
-        return done.changed() ? RestAnswers.created(done.transaction(), StatusView.after(done)) : RestAnswers.ok(StatusView.after(done));
+        return done.changed()
+                ? RestAnswers.created(done.transaction(), StatusView.after(done))
+                : RestAnswers.ok(StatusView.after(done));
     }
 
     CompletableFuture<AggregatedHttpResponse> register(RestRequest request) {
@@ -114,7 +116,8 @@ final class RestHandlers {
 
     CompletableFuture<AggregatedHttpResponse> get(RestRequest request) {
         return api.operations().find(request.coordinator(), request.gid()).thenApplyAsync(
-                found -> RestAnswers.ok(OperatorView.of(found, request.lockViews(), api.consequences(), isServerPaused)),
+                found -> RestAnswers
+                        .ok(OperatorView.of(found, request.lockViews(), api.consequences(), isServerPaused)),
                 request.readers());
     }
 

@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
  * branches tell.
  */
 public record DetailView(
-        @JsonUnwrapped @JsonIgnoreProperties({"branches", "branchesDone", "resourceTypes", "lastError"}) SummaryView summary,
+        @JsonUnwrapped @JsonIgnoreProperties({
+                "branches", "branchesDone", "resourceTypes", "lastError"}) SummaryView summary,
         @JsonIgnore String stateText,
         @JsonIgnore @Nullable Instant dueAt,
         @OmitEmpty String traceparent,

@@ -8,4 +8,5 @@ import java.lang.annotation.Target;
 /** Marks a component that has no field in the gRPC message. One that only gRPC shows is marked {@code @JsonIgnore}. */
 @Target(ElementType.METHOD)
 @Retention(RetentionPolicy.RUNTIME)
-public @interface RestOnly {}
+public @interface RestOnly {
+}

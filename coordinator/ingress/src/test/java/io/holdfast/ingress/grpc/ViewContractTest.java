@@ -123,7 +123,8 @@ class ViewContractTest {
         record Extended(String gid, Instant expiresAt) {}
 
         assertThatThrownBy(() -> new ProtoMapping(Extended.class, TransactionStatus.getDescriptor()))
-                .hasMessage("Extended.expiresAt needs the field expires_unix_millis in message TransactionStatus, or @RestOnly");
+                .hasMessage(
+                        "Extended.expiresAt needs the field expires_unix_millis in message TransactionStatus, or @RestOnly");
     }
 
     private static Set<String> unfilled(Class<?> view, Descriptor message) {
@@ -137,13 +138,16 @@ class ViewContractTest {
         Class<?> raw = (Class<?>) (type instanceof ParameterizedType generic ? generic.getRawType() : type);
         assertThat(schema.path("type").asText()).as("type of %s", path).isEqualTo(jsonType(raw));
         if (Collection.class.isAssignableFrom(raw)) {
-            assertDescribes(document, schema.path("items"), ((ParameterizedType) type).getActualTypeArguments()[0], path);
+            assertDescribes(document, schema.path("items"), ((ParameterizedType) type).getActualTypeArguments()[0],
+                    path);
         } else if (raw.isRecord()) {
             Map<String, Type> fields = jsonFields(raw);
-            assertThat(schema.path("properties").propertyStream().map(Map.Entry::getKey)).as("fields of %s in openapi.json", path)
+            assertThat(schema.path("properties").propertyStream().map(Map.Entry::getKey))
+                    .as("fields of %s in openapi.json", path)
                     .containsExactlyInAnyOrderElementsOf(fields.keySet());
-            fields.forEach((name, fieldType) -> assertDescribes(document, schema.path("properties").path(name), fieldType,
-                    path + "." + name));
+            fields.forEach(
+                    (name, fieldType) -> assertDescribes(document, schema.path("properties").path(name), fieldType,
+                            path + "." + name));
         }
     }
 

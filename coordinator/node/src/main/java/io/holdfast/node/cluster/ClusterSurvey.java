@@ -26,7 +26,8 @@ public final class ClusterSurvey implements Monitoring.Cluster {
     private final MemberClient client;
     private final Supplier<CompletableFuture<ObjectNode>> self;
 
-    public ClusterSurvey(ClusterPart cluster, @Nullable AccessToken token, Supplier<CompletableFuture<ObjectNode>> self) {
+    public ClusterSurvey(ClusterPart cluster, @Nullable AccessToken token,
+            Supplier<CompletableFuture<ObjectNode>> self) {
         this.cluster = cluster;
         this.client = new MemberClient(token, cluster.config().trust());
         this.self = self;

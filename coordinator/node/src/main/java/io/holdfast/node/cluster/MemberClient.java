@@ -131,11 +131,13 @@ public final class MemberClient implements AutoCloseable {
         }
         JsonNode group = body.path("group");
         if (group.isMissingNode()) {
-            throw new IOException(api + " runs a release without cluster IDs, which cannot share a cluster with this one");
+            throw new IOException(
+                    api + " runs a release without cluster IDs, which cannot share a cluster with this one");
         }
         try {
             return new Member(body.path("node").asText(), Standing.ofWire(body.path("standing").asText()),
-                    body.path("leader").asText(null), body.path("members").valueStream().map(MemberClient::member).toList(),
+                    body.path("leader").asText(null),
+                    body.path("members").valueStream().map(MemberClient::member).toList(),
                     foundation(body.path("foundation")), group.isNull() ? GroupId.NONE : GroupId.parse(group.asText()),
                     body.path(CORE_VERSION).asInt());
         } catch (IllegalArgumentException | ConfigException e) {

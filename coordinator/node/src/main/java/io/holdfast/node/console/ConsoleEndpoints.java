@@ -53,7 +53,9 @@ public final class ConsoleEndpoints implements AutoCloseable {
         server.route().path(ConsoleFiles.PATH_WITHOUT_SLASH).pathPrefix(ConsoleFiles.PATH)
                 .methods(HttpMethod.GET, HttpMethod.HEAD).build(service);
         ConsoleConfig console = config.console();
-        new SessionEndpoints(config.tls() != null, new SessionEndpoints.Links(console.traceLink(), console.logsLink(), console.migrationLink()), sessions, keeper::publish, guesses).bind(server, metrics);
+        new SessionEndpoints(config.tls() != null,
+                new SessionEndpoints.Links(console.traceLink(), console.logsLink(), console.migrationLink()), sessions,
+                keeper::publish, guesses).bind(server, metrics);
         keeper.bind(server);
         return sessions == null ? SessionVerifier.NONE : sessions;
     }

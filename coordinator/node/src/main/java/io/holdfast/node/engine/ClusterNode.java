@@ -225,7 +225,8 @@ public final class ClusterNode implements RunningEngine {
     /** Finds out whether this node begins a new group together with the others, or has lost its log and begins with a snapshot. */
     private void join() {
         try (MemberClient client = newClient()) {
-            GroupId founded = new ClusterJoin(cluster, foundation, new FirstStart(config.data())::lostStore, client::ask,
+            GroupId founded = new ClusterJoin(cluster, foundation, new FirstStart(config.data())::lostStore,
+                    client::ask,
                     (now, group) -> {
                         proposed = group;
                         standing = now;

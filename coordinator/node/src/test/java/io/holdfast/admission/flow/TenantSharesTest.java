@@ -62,7 +62,8 @@ class TenantSharesTest {
                 Setting.MAX_UNFINISHED, List.of("" + MAX_UNFINISHED), Setting.MAX_LIVE_BYTES, List.of("4000000"))),
                 (call, whenDone) -> {
                 });
-        coordinator = Admissions.started(settings, tenants, engine.coordinator()).coordinatorOf(Principal.ROOT, engine.coordinator());
+        coordinator = Admissions.started(settings, tenants, engine.coordinator()).coordinatorOf(Principal.ROOT,
+                engine.coordinator());
         assertThat(submit(begin("zeta:first"))).isInstanceOf(Reply.Done.class);
     }
 
@@ -161,7 +162,8 @@ class TenantSharesTest {
         List<AdmissionStep> steps = List.of(new QueueShares(FlowClock.SYSTEM));
         Chain acme = new Chain(steps, operatorOf("acme"), stalled, stalled);
 
-        assertThat(Stream.generate(() -> acme.proceed(heartbeat)).limit(40_000).filter(reply -> !reply.isDone()).count())
+        assertThat(
+                Stream.generate(() -> acme.proceed(heartbeat)).limit(40_000).filter(reply -> !reply.isDone()).count())
                 .isEqualTo(EngineOptions.DEFAULT.maxWaiting() / 2);
         assertThat(new Chain(steps, operatorOf("zeta"), stalled, stalled).proceed(heartbeat)).isNotDone();
     }

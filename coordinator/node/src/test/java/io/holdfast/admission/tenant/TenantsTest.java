@@ -59,7 +59,8 @@ class TenantsTest {
                 });
         admission = Admissions.started(settings, tenants, engine.coordinator());
         all = admission.coordinatorOf(Principal.of("shop", Role.OPERATOR), engine.coordinator());
-        acme = admission.coordinatorOf(new Principal("shop", Role.OPERATOR, "acme", Set.of(), null, List.of(), null), engine.coordinator());
+        acme = admission.coordinatorOf(new Principal("shop", Role.OPERATOR, "acme", Set.of(), null, List.of(), null),
+                engine.coordinator());
     }
 
     @AfterEach

@@ -26,7 +26,9 @@ class TenantEndpointsTest {
                     Map.of(), List.of(), null)));
 
     private static FlowRule rule(String resource, String limitApp) {
-        return SettingsParser.parse("test", "[{resource: '%s', limitApp: %s, grade: THREAD, count: 10}]".formatted(resource, limitApp))
+        return SettingsParser
+                .parse("test",
+                        "[{resource: '%s', limitApp: %s, grade: THREAD, count: 10}]".formatted(resource, limitApp))
                 .settings().flowRules().getFirst();
     }
 

@@ -30,7 +30,7 @@ public final class PhaseLog {
             switch (command) {
                 case Command.Begin _ -> log("begin", result);
                 case Command.Prepare _ -> log("prepare", result);
-                case Command.Decide _, Command.Resolve _, Command.Conclude _ -> log("decide", result);
+                case Command.Decide _,Command.Resolve _,Command.Conclude _ -> log("decide", result);
                 default -> {
                 }
             }

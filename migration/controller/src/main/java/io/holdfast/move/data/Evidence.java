@@ -99,16 +99,20 @@ public final class Evidence {
 
     /** How many requests of an upstream have come since then, counted up to a number. */
     public long count(String upstream, long from, int most) {
-        return sql.number("select count(*) from (select 1 as one from holdfast_journal where service = ? and " + ALL_STATES
-                + " and upstream = ? and began_at_millis >= ? limit " + most + ") counted", service, upstream, from);
+        return sql.number(
+                "select count(*) from (select 1 as one from holdfast_journal where service = ? and " + ALL_STATES
+                        + " and upstream = ? and began_at_millis >= ? limit " + most + ") counted",
+                service, upstream, from);
     }
 
     /** When the last requests of an upstream came, the newest first. */
     public List<Long> newest(String upstream, int count, long from) {
-        return sql.rows("select began_at_millis from (" + eachState(ALL, "select began_at_millis, upstream, instance from"
-                + " holdfast_journal where service = ? and began_at_millis > ?", " desc", MOST_SEARCHED)
-                + ") newest where upstream = ? and instance <> '" + Journal.ADOPTED
-                + "' order by began_at_millis desc limit " + count, row -> row.getLong(1),
+        return sql.rows(
+                "select began_at_millis from (" + eachState(ALL, "select began_at_millis, upstream, instance from"
+                        + " holdfast_journal where service = ? and began_at_millis > ?", " desc", MOST_SEARCHED)
+                        + ") newest where upstream = ? and instance <> '" + Journal.ADOPTED
+                        + "' order by began_at_millis desc limit " + count,
+                row -> row.getLong(1),
                 Stream.concat(ALL.stream().flatMap(state -> Stream.of(service, from)), Stream.of(upstream)).toArray());
     }
 
@@ -154,8 +158,10 @@ public final class Evidence {
 
     /** Processes with requests since then. */
     public List<Instance> instances(long from) {
-        return sql.rows("select instance, max(rules), count(*) from holdfast_journal where service = ? and " + ALL_STATES
-                + " and began_at_millis > ? and instance <> '" + Journal.ADOPTED + "' group by instance order by 1",
+        return sql.rows(
+                "select instance, max(rules), count(*) from holdfast_journal where service = ? and " + ALL_STATES
+                        + " and began_at_millis > ? and instance <> '" + Journal.ADOPTED
+                        + "' group by instance order by 1",
                 row -> new Instance(row.getString(1), row.getLong(2), row.getLong(3)), service, from);
     }
 
@@ -239,8 +245,10 @@ public final class Evidence {
 
     /** Rows that are open, the oldest first. */
     public List<OpenRow> open(int most) {
-        return sql.rows("select * from (" + eachState(OPEN, ROW.formatted(database.now()) + "and taken is null", "", most)
-                + ") oldest order by age desc limit " + most, Evidence::row,
+        return sql.rows(
+                "select * from (" + eachState(OPEN, ROW.formatted(database.now()) + "and taken is null", "", most)
+                        + ") oldest order by age desc limit " + most,
+                Evidence::row,
                 OPEN.stream().map(state -> service)
                         .toArray());
     }

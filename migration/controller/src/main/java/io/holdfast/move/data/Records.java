@@ -47,7 +47,8 @@ public final class Records {
         update("update holdfast_journal set state = ?, problem = null where id = ? and upstream = ? and taken is null"
                 + " and state = ? and coalesce(told, '') = ? and coalesce(problem, '') = ?", state.name(), row.id(),
                 row.upstream(),
-                row.state().name(), Objects.requireNonNullElse(row.told(), ""), Objects.requireNonNullElse(row.problem(), ""));
+                row.state().name(), Objects.requireNonNullElse(row.told(), ""),
+                Objects.requireNonNullElse(row.problem(), ""));
     }
 
     /** Notes that a row was looked at without a verdict. */
@@ -187,8 +188,10 @@ public final class Records {
     private void add(Connection connection, Kind kind, long rows) throws SQLException {
         Object[] key = {service, kind.rules(), kind.upstream(), kind.told(), kind.reason(), kind.under()};
         Object[] more = {rows, key[0], key[1], key[2], key[3], key[4], key[5]};
-        if (Statements.update(connection, "update holdfast_sums set requests = requests + ? where service = ? and rules = ?"
-                + " and upstream = ? and told = ? and reason = ? and under_millis = ?", more) == 0) {
+        if (Statements.update(connection,
+                "update holdfast_sums set requests = requests + ? where service = ? and rules = ?"
+                        + " and upstream = ? and told = ? and reason = ? and under_millis = ?",
+                more) == 0) {
             Statements.update(connection, "insert into holdfast_sums (requests, service, rules, upstream, told, reason,"
                     + " under_millis) values (?, ?, ?, ?, ?, ?, ?)", more);
         }

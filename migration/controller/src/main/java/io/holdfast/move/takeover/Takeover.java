@@ -77,12 +77,15 @@ public final class Takeover {
     private final Waits waits;
     private final DirectCallers directCallers;
 
-    public Takeover(DtmClient dtm, List<String> flows, DtmClient holdfast, TakeoverJournal journal, TakeoverCopies copies,
+    public Takeover(DtmClient dtm, List<String> flows, DtmClient holdfast, TakeoverJournal journal,
+            TakeoverCopies copies,
             Confirmed confirmed) {
-        this(dtm, flows, holdfast, journal, copies, confirmed, new Waits(Duration.ofSeconds(90), Duration.ofSeconds(5)));
+        this(dtm, flows, holdfast, journal, copies, confirmed,
+                new Waits(Duration.ofSeconds(90), Duration.ofSeconds(5)));
     }
 
-    Takeover(DtmClient dtm, List<String> flows, DtmClient holdfast, TakeoverJournal journal, TakeoverCopies copies, Confirmed confirmed,
+    Takeover(DtmClient dtm, List<String> flows, DtmClient holdfast, TakeoverJournal journal, TakeoverCopies copies,
+            Confirmed confirmed,
             Waits waits) {
         this.dtm = dtm;
         this.flows = List.copyOf(flows);

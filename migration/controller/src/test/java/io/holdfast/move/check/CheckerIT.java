@@ -194,9 +194,10 @@ class CheckerIT {
                 "update holdfast_journal set facts = 'cents=7000' where id in (select id from"
                         + " holdfast_journal where told = 'yes' order by id desc limit 10) returning gid",
                 row -> row.getString(1));
-        List<String> lost = evidence.sql().rows("delete from holdfast_journal where id in (select id from holdfast_journal"
-                + " where told = 'yes' and facts <> 'cents=7000' order by gid limit 10) returning gid",
-                row -> row.getString(1));
+        List<String> lost = evidence.sql()
+                .rows("delete from holdfast_journal where id in (select id from holdfast_journal"
+                        + " where told = 'yes' and facts <> 'cents=7000' order by gid limit 10) returning gid",
+                        row -> row.getString(1));
         missing.addAll(lost);
         awaitProblems(20);
 
@@ -321,7 +322,8 @@ class CheckerIT {
 
         assertThat(records.forget(java.time.Duration.ofMinutes(1))).isEqualTo(2);
         assertThat(records.forget(java.time.Duration.ofMinutes(1))).isZero();
-        assertThat(evidence.sql().rows("select sum(requests) from holdfast_sums where told = 'yes'", row -> row.getLong(1)))
+        assertThat(evidence.sql().rows("select sum(requests) from holdfast_sums where told = 'yes'",
+                row -> row.getLong(1)))
                 .containsExactly(2L);
     }
 

@@ -252,7 +252,8 @@ class TakeoverStepsIT {
                 Map.of("gid", gid, "trans_type", "workflow", "custom_data", "{\"name\":\"order\"}")));
         DtmClient client = new DtmClient(new Http(dtm.url(), ""));
 
-        assertThat(new DirectCallers(client, List.of(), journal).find(new Unfinished(DtmSnapshot.of(client, gid), null)))
+        assertThat(
+                new DirectCallers(client, List.of(), journal).find(new Unfinished(DtmSnapshot.of(client, gid), null)))
                 .contains("direct");
     }
 

@@ -96,7 +96,8 @@ public record MigrationApi(Http http) {
         Http.Answer response = http.postJson(path, JsonCodec.write(request));
         if (response.status() == 404) {
             throw new EngineException(
-                    http.url() + " does not serve " + path + ": the new engine must be a Holdfast server of this release");
+                    http.url() + " does not serve " + path
+                            + ": the new engine must be a Holdfast server of this release");
         }
         return response;
     }

@@ -31,7 +31,7 @@ public final class DirectTransactions {
                 "select id from holdfast_journal where (instance <> '" + Journal.ADOPTED
                         + "' or taken is not null or left_upstream is not null) and id in (?"
                         + ", ?".repeat(candidates.size() - 1) + ")",
-                 candidates.stream().map(one -> JournalId.ofGid(one.gid())).toArray());
+                candidates.stream().map(one -> JournalId.ofGid(one.gid())).toArray());
         return candidates.stream().filter(one -> !routed.contains(JournalId.ofGid(one.gid()))).toList();
     }
 }

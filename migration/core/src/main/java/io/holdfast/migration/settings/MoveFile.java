@@ -48,17 +48,20 @@ public final class MoveFile {
         String service = Fields.identifier(all.required("service"), MAX_SERVICE);
         String journal = all.required("journal").text();
         if (!journal.startsWith("jdbc:")) {
-            throw all.at("journal").error("is not a JDBC URL; allowed: for example jdbc:postgresql://10.0.0.6/mall_order");
+            throw all.at("journal")
+                    .error("is not a JDBC URL; allowed: for example jdbc:postgresql://10.0.0.6/mall_order");
         }
         // The drivers take a password before the host for a port, and repeat it in their error.
         if (journal.matches("[^/]*//[^?]*:[^?]*@[^?]*/.*")) {
-            throw all.at("journal").error("has credentials before the host; allowed: the variables HOLDFAST_JOURNAL_USER and"
+            throw all.at("journal")
+                    .error("has credentials before the host; allowed: the variables HOLDFAST_JOURNAL_USER and"
                             + " HOLDFAST_JOURNAL_PASSWORD");
         }
         List<UpstreamSettings> upstreams = upstreams(all, directory);
         String rules = Fields.text(all, "rules", "");
         if (!rules.isEmpty() && !rules.matches("etcds?://.+")) {
-            throw all.at("rules").error("is not an etcd address; allowed: for example etcd://10.0.0.5:2379. To apply a rules file: holdfast migrate rules FILE");
+            throw all.at("rules").error(
+                    "is not an etcd address; allowed: for example etcd://10.0.0.5:2379. To apply a rules file: holdfast migrate rules FILE");
         }
         return new Settings(service, journal, upstreams, rules.isEmpty() ? null : withFilesIn(directory, rules),
                 Keys.read(all.at("keys")), steps(all.at("steps")), hold(all.at("hold")),
@@ -186,7 +189,8 @@ public final class MoveFile {
         List<String> urls = Fields.texts(gates.at("ask"));
         for (int i = 0; i < urls.size(); i++) {
             if (!isHttpUrl(urls.get(i))) {
-                throw gates.at("ask").error("has an invalid URL in item " + (i + 1) + "; allowed: for example http://10.0.0.8/health");
+                throw gates.at("ask").error(
+                        "has an invalid URL in item " + (i + 1) + "; allowed: for example http://10.0.0.8/health");
             }
         }
         return urls;

@@ -68,7 +68,9 @@ public record RoutingKeys(String key, @Nullable String merchant, @Nullable Strin
     }
 
     private static JsonNode parsed(JsonNode payload) {
-        return payload.isBinary() ? binary(payload) : JsonCodec.readOrMissing(payload.asText().getBytes(StandardCharsets.UTF_8));
+        return payload.isBinary()
+                ? binary(payload)
+                : JsonCodec.readOrMissing(payload.asText().getBytes(StandardCharsets.UTF_8));
     }
 
     /** Parses JSON that is given as bytes or in Base64. */

@@ -29,7 +29,8 @@ final class UpstreamSection {
         Mode mode = Fields.choice(section, "type", List.of(Mode.SAGA, Mode.TCC), defaultMode);
         String tokenEnv = Fields.text(section, "tokenEnv", kind == Kind.HOLDFAST ? "HOLDFAST_TOKEN" : "");
         if (!tokenEnv.matches("([A-Z_][A-Z0-9_]*)?")) {
-            throw section.at("tokenEnv").error("is not the name of an environment variable; allowed: for example HOLDFAST_TOKEN");
+            throw section.at("tokenEnv")
+                    .error("is not the name of an environment variable; allowed: for example HOLDFAST_TOKEN");
         }
         List<String> engines = engines();
         String ca = Fields.text(section, "ca", "");
@@ -38,7 +39,8 @@ final class UpstreamSection {
         }
         return new UpstreamSettings(name, kind, mode, engines, grpc(), ca.isEmpty() ? null : directory.resolve(ca),
                 tokenEnv,
-                Fields.words(section.at("flows")).stream().map(this::flow).toList(), Fields.count(section, "optionsLength", 0));
+                Fields.words(section.at("flows")).stream().map(this::flow).toList(),
+                Fields.count(section, "optionsLength", 0));
     }
 
     private List<String> engines() {
@@ -47,7 +49,8 @@ final class UpstreamSection {
             throw section.at("engine").error("is missing; allowed: for example http://10.0.0.7:36789");
         }
         if (urls.stream().anyMatch(url -> url.contains("@"))) {
-            throw section.at("engine").error("contains credentials; allowed: an address such as http://10.0.0.7:36789, with the token in the variable that tokenEnv names");
+            throw section.at("engine").error(
+                    "contains credentials; allowed: an address such as http://10.0.0.7:36789, with the token in the variable that tokenEnv names");
         }
         try {
             return urls.stream().map(UpstreamSettings::baseUrl)
@@ -62,7 +65,8 @@ final class UpstreamSection {
         for (String address : addresses) {
             Matcher parts = HOST_AND_PORT.matcher(address);
             if (!parts.matches() || Integer.parseInt(parts.group(1)) > 65_535) {
-                throw section.at("grpc").error("contains an invalid address; allowed: HOST:PORT, such as 10.0.0.7:36790");
+                throw section.at("grpc")
+                        .error("contains an invalid address; allowed: HOST:PORT, such as 10.0.0.7:36790");
             }
         }
         return addresses;
@@ -70,7 +74,8 @@ final class UpstreamSection {
 
     private String flow(String text) {
         if (text.contains("*") || text.contains("{")) {
-            throw section.at("flows").error("contains the pattern \"" + text + "\"; allowed: exact paths, such as /order/create");
+            throw section.at("flows")
+                    .error("contains the pattern \"" + text + "\"; allowed: exact paths, such as /order/create");
         }
         return text;
     }

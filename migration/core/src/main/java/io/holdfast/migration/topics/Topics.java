@@ -168,7 +168,8 @@ public final class Topics {
 
     private List<String> copyTopic(Difference difference, Ledger ledger) throws EngineException {
         // With only some of its subscribers, a topic would accept messages that the others never receive.
-        Map<String, String> rejected = new MigrationApi(target).rejectedAddresses(difference.onSource().stream().map(DtmSubscriber::url).toList());
+        Map<String, String> rejected = new MigrationApi(target)
+                .rejectedAddresses(difference.onSource().stream().map(DtmSubscriber::url).toList());
         if (!rejected.isEmpty()) {
             return rejected.entrySet().stream().map(one -> problem(difference, one.getKey(), one.getValue())).toList();
         }

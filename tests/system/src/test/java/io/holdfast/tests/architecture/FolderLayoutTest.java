@@ -140,7 +140,8 @@ class FolderLayoutTest {
     }
 
     /** For each part of the repository, the other parts whose packages its main code uses. */
-    private static Map<String, Set<String>> dependencies(UnaryOperator<String> partOf) throws IOException, InterruptedException {
+    private static Map<String, Set<String>> dependencies(UnaryOperator<String> partOf)
+            throws IOException, InterruptedException {
         Map<String, String> folderByPackage = new TreeMap<>();
         Map<String, Set<String>> usedPackages = new TreeMap<>();
         for (String file : Repository.files()) {

@@ -68,9 +68,11 @@ class GatewayIT {
         for (MallService service : MallService.values()) {
             services.put(service, URI.create("http://127.0.0.1:" + participants.activeLocalPort()));
         }
-        gateway = new ShopConfig(ProcessHandle.current().pid(), directory.directory(), 1, 100, false, PlantedBug.NONE, false,
+        gateway = new ShopConfig(ProcessHandle.current().pid(), directory.directory(), 1, 100, false, PlantedBug.NONE,
+                false,
                 List.of(URI.create(coordinator.url())), url, services, Map.of(), null, null).start(directory, "gateway",
-                        new JavaProgram(GatewayService.class.getName(), List.of("-XX:TieredStopAtLevel=1", "-Xmx128m")));
+                        new JavaProgram(GatewayService.class.getName(),
+                                List.of("-XX:TieredStopAtLevel=1", "-Xmx128m")));
         gateway.awaitOutput(ShopConfig.READY);
     }
 

@@ -201,8 +201,11 @@ class ServiceRisksIT {
         var stream = GrpcClients.builder(doctor.url()).addHeader("Authorization", "Bearer " + Doctor.token("shop"))
                 .responseTimeoutMillis(0).build(WorkersGrpc.WorkersBlockingV2Stub.class).work();
         stream.write(
-                WorkerFrame.newBuilder().setHello(WorkerHello.newBuilder().setName("old").setService("old").setClientVersion("0.0.1").setSlots(1)
-                        .addBranches(OfferedBranch.newBuilder().setName("old").setFence("a"))).build());
+                WorkerFrame.newBuilder()
+                        .setHello(WorkerHello.newBuilder().setName("old").setService("old").setClientVersion("0.0.1")
+                                .setSlots(1)
+                                .addBranches(OfferedBranch.newBuilder().setName("old").setFence("a")))
+                        .build());
         try (var _ = new Load(200,
                 () -> stream.write(WorkerFrame.newBuilder().setPing(WorkerPing.newBuilder().setNumber(1)).build()))) {
             Path pom = pom(directory);

@@ -34,7 +34,8 @@ class DtmGidCaseIT {
             assertThat(client.ignoresGidCase()).isFalse();
             new MigrationApi(client).ignoreGidCase();
             String copied = "Copied".repeat(21);
-            new MigrationApi(client).recordOutcomes(List.of(new DtmOutcome(copied, "tcc", "failed", "", "", "", "", 0)), false);
+            new MigrationApi(client).recordOutcomes(List.of(new DtmOutcome(copied, "tcc", "failed", "", "", "", "", 0)),
+                    false);
             prepare(http, "Order-1");
             server.sigkill();
             server.startAgain();

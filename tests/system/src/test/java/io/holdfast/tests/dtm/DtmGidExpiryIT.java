@@ -35,8 +35,9 @@ class DtmGidExpiryIT {
             server.awaitListening();
             Http http = new Http(server.url(), "");
             DtmClient client = new DtmClient(http);
-            new MigrationApi(client).recordOutcomes(List.of(new DtmOutcome("copied", "workflow", "succeed", "", "b2s=", "",
-                    Instant.now().minusSeconds(7_200).toString(), 7_200)), false);
+            new MigrationApi(client)
+                    .recordOutcomes(List.of(new DtmOutcome("copied", "workflow", "succeed", "", "b2s=", "",
+                            Instant.now().minusSeconds(7_200).toString(), 7_200)), false);
             run(http, "open");
             run(http, "recent");
             http.post("/api/dtmsvr/submit", Map.of("gid", "recent", "trans_type", "workflow", "req_extra",
@@ -47,13 +48,15 @@ class DtmGidExpiryIT {
             server.sigkill();
             server.startAgain();
             server.awaitListening();
-            assertThat(new MigrationApi(client).storeGidExpiry("shop/dtm", new GidExpiry(1, true)).seconds()).isEqualTo(3_600);
+            assertThat(new MigrationApi(client).storeGidExpiry("shop/dtm", new GidExpiry(1, true)).seconds())
+                    .isEqualTo(3_600);
             new MigrationApi(client).storeGidExpiry("bank/dtm", GidExpiry.NEVER);
             assertThat(run(http, "copied").text()).contains("gid expiry of shop/dtm").doesNotContain("FAILURE", "b2s=");
             assertThat(run(http, "recent").text()).contains("b2s=");
 
             new MigrationApi(client).storeGidExpiry("shop/dtm", new GidExpiry(1, false));
-            assertThat(new MigrationApi(client).storeGidExpiry("shop/dtm", new GidExpiry(9_000, true)).seconds()).isEqualTo(1);
+            assertThat(new MigrationApi(client).storeGidExpiry("shop/dtm", new GidExpiry(9_000, true)).seconds())
+                    .isEqualTo(1);
             Eventually.holds("the gid has expired", Duration.ofMinutes(1), () -> run(http, "recent").status() == 400);
             assertThat(run(http, "open").status()).isEqualTo(200);
 

@@ -205,7 +205,8 @@ class WorkersIT {
             }
             int begun = number.get();
             System.out.println("WORKERS: 2 to 8 in ms=" + eight + ", 8 to 2 in ms=" + two + ", transactions=" + begun
-                    + " lost=" + Scrape.value(server, "holdfast_workers_calls_lost_total") + " problems=" + problems.size());
+                    + " lost=" + Scrape.value(server, "holdfast_workers_calls_lost_total") + " problems="
+                    + problems.size());
             assertThat(problems).isEmpty();
             Eventually.holds("nothing is unfinished", LIMIT,
                     () -> Scrape.value(server, "holdfast_transactions_unfinished") == 0);

@@ -63,7 +63,8 @@ final class GroupRounds {
         CommandRounds.Result take(P leader, Callers.Plan plan) throws Exception;
     }
 
-    private static <P> void serve(ParentLink parent, List<P> peers, Leads<P> leads, Workload<P> workload) throws Exception {
+    private static <P> void serve(ParentLink parent, List<P> peers, Leads<P> leads, Workload<P> workload)
+            throws Exception {
         leader(peers, leads);
         parent.answer("ready");
         while (true) {
@@ -73,7 +74,8 @@ final class GroupRounds {
     }
 
     /** Repeats a round during which the leadership was lost. */
-    private static <P> CommandRounds.Result measure(ParentLink parent, List<P> peers, Leads<P> leads, Workload<P> workload,
+    private static <P> CommandRounds.Result measure(ParentLink parent, List<P> peers, Leads<P> leads,
+            Workload<P> workload,
             Callers.Plan plan) throws Exception {
         for (int lost = 1;; lost++) {
             P leader = leader(peers, leads);

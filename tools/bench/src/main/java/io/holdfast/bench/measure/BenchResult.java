@@ -14,7 +14,7 @@ import java.util.Map;
  * @param details further figures by their JSON names, in their order of display
  */
 public record BenchResult(String name, Figure baseline, Figure holdfast, double ratio, Map<String, Object> details,
-         Conditions conditions) {
+        Conditions conditions) {
 
     /** The key of the latency, which every row has; the value is null where it has no meaning. */
     private static final String P50 = "p50_us";
@@ -25,7 +25,7 @@ public record BenchResult(String name, Figure baseline, Figure holdfast, double 
     }
 
     /** The result of rates that were measured in rounds. */
-    public static BenchResult ofRounds(String name, String baseline, String holdfast, Rounds rounds, 
+    public static BenchResult ofRounds(String name, String baseline, String holdfast, Rounds rounds,
             Conditions conditions) {
         Measured measured = rounds.holdfast();
         Measured ofBaseline = rounds.baseline();
@@ -47,7 +47,7 @@ public record BenchResult(String name, Figure baseline, Figure holdfast, double 
     }
 
     /** The result of two figures. */
-    public static BenchResult ofFigures(String name, Figure baseline, Figure holdfast, 
+    public static BenchResult ofFigures(String name, Figure baseline, Figure holdfast,
             Conditions conditions) {
         return new BenchResult(name, baseline, holdfast, holdfast.value() / baseline.value(), Map.of(), conditions);
     }

@@ -59,13 +59,15 @@ public final class Rounds {
     }
 
     /** @param other a third candidate that alternates with the two, and is also compared with Holdfast; null for none */
-    public static Rounds take(Plan plan, Workload baseline, Workload holdfast, @Nullable Workload other, Progress progress)
+    public static Rounds take(Plan plan, Workload baseline, Workload holdfast, @Nullable Workload other,
+            Progress progress)
             throws Exception {
         Rounds rounds = new Rounds();
         rounds.baselineWarmUpMillis = warmUp(plan, baseline);
         rounds.holdfastWarmUpMillis = warmUp(plan, holdfast);
-        progress.say(String.format(Locale.ROOT, "warmed up: baseline %,d ms, holdfast %,d ms", rounds.baselineWarmUpMillis,
-                rounds.holdfastWarmUpMillis));
+        progress.say(
+                String.format(Locale.ROOT, "warmed up: baseline %,d ms, holdfast %,d ms", rounds.baselineWarmUpMillis,
+                        rounds.holdfastWarmUpMillis));
         if (other != null) {
             warmUp(plan, other);
         }
@@ -144,7 +146,9 @@ public final class Rounds {
     /** Holdfast's CPU time per operation relative to the baseline's, as the median of neighbouring rounds. */
     public double cpuRatio() {
         return Median.of(IntStream.range(0, count())
-                .mapToObj(round -> holdfastRounds.get(round).cpuMicrosPerOp() / baselineRounds.get(round).cpuMicrosPerOp()).toList());
+                .mapToObj(round -> holdfastRounds.get(round).cpuMicrosPerOp()
+                        / baselineRounds.get(round).cpuMicrosPerOp())
+                .toList());
     }
 
     public Measured baseline() {

@@ -38,7 +38,7 @@ public final class OrderDatabase implements AutoCloseable {
     public static OrderDatabase postgres(WorkDirectory site)
             throws MissingProgramException, IOException, InterruptedException, SQLException {
         // With mmap, a killed server leaves no files outside its directory.
-        OrderDatabase database = new OrderDatabase( PostgresServer
+        OrderDatabase database = new OrderDatabase(PostgresServer
                 .startAttached(site, "--shared_buffers=512MB", "--dynamic_shared_memory_type=mmap").url("postgres"),
                 site.resolve(PostgresServer.DATA).resolve("postmaster.pid"));
         database.require("show fsync", "on");
@@ -51,7 +51,7 @@ public final class OrderDatabase implements AutoCloseable {
     public static OrderDatabase mariaDb(WorkDirectory site)
             throws MissingProgramException, IOException, InterruptedException, SQLException {
         // The socket is relative to the data directory, because its path is limited to 107 bytes.
-        OrderDatabase database = new OrderDatabase( MariaDbServer.start(site, "--innodb-buffer-pool-size=512M",
+        OrderDatabase database = new OrderDatabase(MariaDbServer.start(site, "--innodb-buffer-pool-size=512M",
                 "--innodb-log-file-size=96M", "--socket=mariadb.socket").url("orders"),
                 site.resolve("mariadb.pid"));
         database.require("select @@innodb_flush_log_at_trx_commit", "1");
@@ -123,7 +123,8 @@ public final class OrderDatabase implements AutoCloseable {
     private record Totals(long used, long unbalancedRows) {}
 
     private Totals totals(Table table) throws SQLException {
-        return new Totals(Sql.number(connection, "select sum(used) from " + table.sqlName()), Sql.number(connection, "select count(*) from " + table.sqlName() + " where held <> 0 or free + used <> "
+        return new Totals(Sql.number(connection, "select sum(used) from " + table.sqlName()),
+                Sql.number(connection, "select count(*) from " + table.sqlName() + " where held <> 0 or free + used <> "
                         + Table.UNITS_PER_ROW));
     }
 

@@ -26,7 +26,8 @@ public final class Jvms {
 
     /** A server also gets the flags that the launcher reserves for servers. They come first, so that the user's options override them. */
     public static HoldfastServer.Options server(String mainClass, Map<String, String> environment, String... config) {
-        Stream<String> serverFlags = Stream.of(System.getenv().getOrDefault("HOLDFAST_BENCH_SERVER_OPTS", "").split("\\s+"))
+        Stream<String> serverFlags = Stream
+                .of(System.getenv().getOrDefault("HOLDFAST_BENCH_SERVER_OPTS", "").split("\\s+"))
                 .filter(flag -> !flag.isEmpty());
         return new HoldfastServer.Options(
                 new JavaProgram(mainClass, Stream.concat(serverFlags, flags()).toList(), environment), List.of(config),
@@ -36,6 +37,7 @@ public final class Jvms {
     /** Agents belong to this JVM only. */
     private static Stream<String> flags() {
         return ManagementFactory.getRuntimeMXBean().getInputArguments().stream().filter(
-                flag -> !flag.startsWith("-javaagent") && !flag.startsWith("-agent") && !flag.startsWith("-Dholdfast."));
+                flag -> !flag.startsWith("-javaagent") && !flag.startsWith("-agent")
+                        && !flag.startsWith("-Dholdfast."));
     }
 }

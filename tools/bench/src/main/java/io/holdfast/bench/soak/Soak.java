@@ -37,7 +37,8 @@ final class Soak {
     /** @param csv receives a line for each sample immediately */
     SoakVerdict run(Path csv) throws Exception {
         Path data = HoldfastServer.dataDirectory(files, SERVER);
-        HoldfastServer.Options options = Jvms.server(serverMain, Map.of(), "retention:", "  confirmedMillis: " + plan.retentionMillis(),
+        HoldfastServer.Options options = Jvms.server(serverMain, Map.of(), "retention:",
+                "  confirmedMillis: " + plan.retentionMillis(),
                 "  cancelledMillis: " + plan.retentionMillis(), "  settledMillis: " + plan.retentionMillis());
         UnfinishedTransactions unfinished = new UnfinishedTransactions();
         List<SoakSample> samples;

@@ -32,7 +32,8 @@ final class SoakSampler {
         return new SoakSample(load.seconds(), load.done(), load.failed(),
                 micros.getValueAtPercentile(50), micros.getValueAtPercentile(99), micros.getMaxValue(),
                 bytesOf(data.resolve("log")), bytesOf(data.resolve("store")),
-                (long) sum(metrics, "jvm_memory_used_bytes{area=\"heap\""), ProcessUsage.residentBytes(server.process().pid()),
+                (long) sum(metrics, "jvm_memory_used_bytes{area=\"heap\""),
+                ProcessUsage.residentBytes(server.process().pid()),
                 (long) sum(metrics, "holdfast_transactions_unfinished"),
                 (long) sum(metrics, "holdfast_store_snapshots_total"),
                 (long) sum(metrics, "holdfast_store_expired_total"), Machine.load());

@@ -81,7 +81,8 @@ public record FirstDecision(double portOpenMillis, double recoveryAtMillis, doub
     private static void pause(HoldfastServer server, long giveUpAtNanos) throws IOException {
         server.process().requireAlive();
         if (System.nanoTime() - giveUpAtNanos > 0) {
-            throw server.process().failure("made no decision within " + TimeUnit.NANOSECONDS.toSeconds(LIMIT_NANOS) + " s");
+            throw server.process()
+                    .failure("made no decision within " + TimeUnit.NANOSECONDS.toSeconds(LIMIT_NANOS) + " s");
         }
         LockSupport.parkNanos(POLL_NANOS);
     }

@@ -54,6 +54,8 @@ class EarlierRatiosTest {
     }
 
     private static BenchResult figure(String name, String unit, double baseline, double holdfast) {
-        return BenchResult.ofFigures(name, new Figure(baseline, unit, "bare"), new Figure(holdfast, unit, "with it"), CONDITIONS).with("turns", 5);
+        return BenchResult
+                .ofFigures(name, new Figure(baseline, unit, "bare"), new Figure(holdfast, unit, "with it"), CONDITIONS)
+                .with("turns", 5);
     }
 }

@@ -17,11 +17,11 @@ class ResultTableTest {
     private static final Conditions CONDITIONS = new Conditions(
             new Machine(2, 1 << 30, "ext4", "/ (/dev/vda)", "25", 1 << 28), new SyncTime(130, 250), 0.5, 1.5);
     private static final BenchResult SIZE = BenchResult.ofFigures("heap", new Figure(400, "B", "in the log"),
-            new Figure(800, "B", "in the heap"),  CONDITIONS)
+            new Figure(800, "B", "in the heap"), CONDITIONS)
             .with("transactions", 10);
     private static final BenchResult RATE = BenchResult.ofRounds("calls", "bare", "as Sagas",
             Rounds.of(List.of(new Measured(1_000, 1, 2, 3, 4)), List.of(new Measured(500, 10, 20, 30, 40))),
-             CONDITIONS);
+            CONDITIONS);
 
     @TempDir
     private Path directory;

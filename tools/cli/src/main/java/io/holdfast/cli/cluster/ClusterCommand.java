@@ -101,7 +101,8 @@ public final class ClusterCommand extends BaseCommand {
                         + " config=" + process.files().config());
             }
         }
-        out().println("cluster of " + started.size() + " nodes is ready; send requests to any of them. Ctrl-C stops it");
+        out().println(
+                "cluster of " + started.size() + " nodes is ready; send requests to any of them. Ctrl-C stops it");
         awaitStop(started, stop);
         return ExitCode.OK;
     }

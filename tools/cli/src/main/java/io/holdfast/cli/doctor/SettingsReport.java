@@ -58,7 +58,8 @@ final class SettingsReport {
     List<String> lines() {
         List<String> lines = new ArrayList<>();
         lines.add(document == null ? "The document is invalid." : summary(document.settings()));
-        nodes.forEach((name, has) -> lines.add(name + (has ? " has this document" : " does not have this document yet")));
+        nodes.forEach(
+                (name, has) -> lines.add(name + (has ? " has this document" : " does not have this document yet")));
         warnings.forEach(warning -> lines.add("warning: " + warning));
         findings.forEach(finding -> lines.add("finding: " + finding));
         return lines.stream().map(ShellText::oneLine).toList();

@@ -84,7 +84,8 @@ public final class BackupCommand extends BaseCommand {
         for (int polls = 1; status.path("state").asText().equals("running"); polls++) {
             if (polls % POLLS_PER_PROGRESS_LINE == 0) {
                 out().println(
-                        "... " + status.path("copiedBytes").asLong() + " of " + status.path("bytes").asLong() + " bytes");
+                        "... " + status.path("copiedBytes").asLong() + " of " + status.path("bytes").asLong()
+                                + " bytes");
             }
             Thread.sleep(POLL_INTERVAL);
             status = poll(client, path);
@@ -103,7 +104,8 @@ public final class BackupCommand extends BaseCommand {
                 throw e;
             }
             throw new ClientException(e.getMessage()
-                    + ". The result is unknown; the backup is complete if it contains the file " + StoppedBackup.MANIFEST,
+                    + ". The result is unknown; the backup is complete if it contains the file "
+                    + StoppedBackup.MANIFEST,
                     e);
         }
     }

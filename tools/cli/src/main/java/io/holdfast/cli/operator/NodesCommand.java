@@ -28,7 +28,8 @@ public final class NodesCommand extends ReportCommand {
                 .column("VERSION", "version")
                 .column("LAG", "lagEntries")
                 .column("CLOCK OFFSET", node -> node.has("clockOffsetMillis")
-                        ? Fields.text(node, "clockOffsetMillis") + " +/- " + Fields.millis(node, "clockUncertaintyMillis")
+                        ? Fields.text(node, "clockOffsetMillis") + " +/- "
+                                + Fields.millis(node, "clockUncertaintyMillis")
                         : "")
                 .column("DISK FREE",
                         node -> node.has("storeFreeBytes") ? (node.path("storeFreeBytes").asLong() >> 20) + " MiB" : "")

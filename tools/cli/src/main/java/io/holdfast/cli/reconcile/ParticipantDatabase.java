@@ -71,8 +71,9 @@ record ParticipantDatabase(Database sql, SqlDialect dialect, FenceTable fence, @
     /** The other databases of the server with branches of at least this age, which this connection does not list. */
     List<String> othersWithPreparedBranches(Duration age) throws SQLException {
         return dialect == SqlDialect.POSTGRESQL
-                ? sql.column("select distinct database from pg_prepared_xacts where database <> current_database() and abs("
-                        + PREPARED_MILLIS + ") >= " + age.toMillis())
+                ? sql.column(
+                        "select distinct database from pg_prepared_xacts where database <> current_database() and abs("
+                                + PREPARED_MILLIS + ") >= " + age.toMillis())
                 : List.of();
     }
 

@@ -191,7 +191,8 @@ abstract class ActionCommand extends ClientCommand {
         int count = found.gids().size();
         Optional<String> excess = limit().filter(_ -> count > Batch.MAX_AT_ONCE)
                 .map(limit -> count + " match, but " + limit);
-        Matches matches = Matches.read(client, found.gids(), limit().isPresent() && excess.isEmpty() ? count : MAX_SHOWN);
+        Matches matches = Matches.read(client, found.gids(),
+                limit().isPresent() && excess.isEmpty() ? count : MAX_SHOWN);
         show(matches);
         if (dryRun || count == 0) {
             report(matches, Batch.Result.NONE, "No changes were made." + excess.map(" "::concat).orElse(""));

@@ -66,7 +66,8 @@ final class Batch {
             JsonNode refused = page.path("refused").path(0);
             if (!refused.isMissingNode()) {
                 throw new ClientException(
-                        "no changes were made: " + Fields.text(refused, "gid") + ": " + Fields.text(refused, "message"));
+                        "no changes were made: " + Fields.text(refused, "gid") + ": "
+                                + Fields.text(refused, "message"));
             }
             page.path("gids").forEach(gid -> gids.add(gid.asText()));
             notices.addAll(Notices.labelled(page.path("notices")));
@@ -84,7 +85,8 @@ final class Batch {
         List<Refusal> refused = new ArrayList<>();
         // A batch of gids keeps the reason of an earlier pause, which "pause --paused" is meant to replace.
         boolean replacesPause = action.equals("pause") && selection.at("/filter/paused").asBoolean();
-        for (List<String> part : gids.stream().gather(Gatherers.windowFixed(replacesPause ? 1 : MAX_AT_ONCE)).toList()) {
+        for (List<String> part : gids.stream().gather(Gatherers.windowFixed(replacesPause ? 1 : MAX_AT_ONCE))
+                .toList()) {
             try {
                 Result result = replacesPause ? sendOne(part.getFirst()) : send(part);
                 applied += result.applied();
@@ -94,7 +96,8 @@ final class Batch {
                         .adviseIfUnknown("The command may have been applied: check with tx list, or run it again");
                 throw applied == 0
                         ? failure
-                        : new ClientException(applied + " were processed before this error: " + failure.getMessage(), e);
+                        : new ClientException(applied + " were processed before this error: " + failure.getMessage(),
+                                e);
             }
         }
         return new Result(applied, refused);

@@ -24,7 +24,8 @@ record Children(List<JsonNode> found, boolean complete) {
 
     /** Finds the unfinished children of any age, and the finished ones that began while the parent ran. */
     static Children of(ServerClient client, JsonNode parent) throws ClientException, InterruptedException {
-        Query lifetime = TransactionList.ALL.with("from", Instant.parse(parent.path("createdAt").asText()).minus(MARGIN));
+        Query lifetime = TransactionList.ALL.with("from",
+                Instant.parse(parent.path("createdAt").asText()).minus(MARGIN));
         if (parent.has("finishedAt")) {
             lifetime = lifetime.with("to", Instant.parse(parent.path("finishedAt").asText()).plus(MARGIN));
         }

@@ -173,7 +173,8 @@ final class TransactionText {
         lines.addAll(new Table(transaction.path("branches"))
                 .column("BRANCH", "branchId")
                 .column("STATE", "stateText")
-                .column("ATTEMPTS", branch -> branch.path("attempts").asInt() == 0 ? "" : Fields.text(branch, "attempts"))
+                .column("ATTEMPTS",
+                        branch -> branch.path("attempts").asInt() == 0 ? "" : Fields.text(branch, "attempts"))
                 .column("LAST CALL", branch -> ago(branch, "lastAttemptAt"))
                 .column("NEXT CALL", this::nextCall)
                 .column("LAST RESPONSE", branch -> Fields.clipped(lastAnswer(branch), MAX_ERROR_CHARS))
@@ -237,7 +238,8 @@ final class TransactionText {
             lines.add("");
             lines.add("Child transactions" + (children.complete() ? "" : " (incomplete; use tx list --parent)"));
             children.found()
-                    .forEach(child -> lines.add("  " + Fields.text(child, "gid") + ": " + Fields.text(child, "stateText")
+                    .forEach(child -> lines.add("  " + Fields.text(child, "gid") + ": "
+                            + Fields.text(child, "stateText")
                             + (child.has("lastError") ? "; last error: " + Fields.text(child, "lastError") : "")));
         }
     }
@@ -259,7 +261,8 @@ final class TransactionText {
         lines.add("Audit trail");
         for (JsonNode one : transaction.path("audit")) {
             String why = Fields.text(one, "reason");
-            lines.add("  " + Fields.text(one, "at") + "  " + Fields.text(one, "actor") + ": " + Fields.text(one, "action")
+            lines.add("  " + Fields.text(one, "at") + "  " + Fields.text(one, "actor") + ": "
+                    + Fields.text(one, "action")
                     + " in state " + Fields.text(one, "stateBefore") + (why.isEmpty() ? "" : ", reason: " + why));
         }
     }
@@ -298,7 +301,8 @@ final class TransactionText {
         if (sameTarget > 1 && !isServerPaused() && !isBlocked()) {
             next("retry --target " + ShellText.quoted(text("target")) + " --dry-run"
                     + server,
-                    "retry all " + (sameTarget < MANY ? Integer.toString(sameTarget) : "of them") + " (the dry run only lists them)");
+                    "retry all " + (sameTarget < MANY ? Integer.toString(sameTarget) : "of them")
+                            + " (the dry run only lists them)");
         }
         if (transaction.at("/consequences/settle").findValuesAsText("type").contains("cancel_first")) {
             command("cancel", " --reason TEXT", "roll it back now, instead of waiting for its launcher or timeout");

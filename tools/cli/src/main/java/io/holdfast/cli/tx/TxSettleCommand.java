@@ -71,7 +71,8 @@ final class TxSettleCommand extends ActionCommand {
                 + " would be settled without releasing any reservations. Type the number to settle them: ")) {
             return true;
         }
-        err().println("holdfast: no changes were made: " + count + " match; to settle them, add --confirm-count " + count);
+        err().println(
+                "holdfast: no changes were made: " + count + " match; to settle them, add --confirm-count " + count);
         return false;
     }
 

@@ -57,7 +57,8 @@ final class TxShowCommand extends ClientCommand {
             throw usage("Specify exactly one of GID and --business-key KEY");
         }
         JsonNode transaction = TransactionApi.byGidOrKey(client, gid);
-        TransactionApi.ambiguity(client, gid, transaction).ifPresent(text -> err().println(text + ". Showing the gid."));
+        TransactionApi.ambiguity(client, gid, transaction)
+                .ifPresent(text -> err().println(text + ". Showing the gid."));
         return transaction;
     }
 

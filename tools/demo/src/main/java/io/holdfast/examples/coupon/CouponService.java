@@ -39,7 +39,7 @@ public final class CouponService {
     public static void issue(Connection connection, Tenant tenant, String couponId, long userId, long faceCent)
             throws SQLException {
         Sql.update(connection, "INSERT INTO " + schema(tenant)
-                        + ".coupon (coupon_id, user_id, face_cent, state) VALUES (?, ?, ?, 'UNUSED')",
+                + ".coupon (coupon_id, user_id, face_cent, state) VALUES (?, ?, ?, 'UNUSED')",
                 couponId, userId, faceCent);
     }
 
@@ -71,7 +71,7 @@ public final class CouponService {
     private static void take(Connection connection, Delivery delivery, String state)
             throws SQLException, RejectedException {
         if (Sql.update(connection, "UPDATE " + schema(delivery.tenant()) + ".coupon SET state = ?, gid = ?"
-                        + " WHERE coupon_id = ? AND user_id = ? AND state = 'UNUSED'",
+                + " WHERE coupon_id = ? AND user_id = ? AND state = 'UNUSED'",
                 state, delivery.gid(), delivery.ticket().couponId(), delivery.ticket().userId()) == 0) {
             throw new RejectedException("coupon_not_usable");
         }
@@ -81,7 +81,7 @@ public final class CouponService {
     private static void change(Connection connection, Delivery delivery, String from, String to,
             @Nullable String gid) throws SQLException {
         if (Sql.update(connection, "UPDATE " + schema(delivery.tenant())
-                        + ".coupon SET state = ?, gid = ? WHERE coupon_id = ? AND gid = ? AND state = ?",
+                + ".coupon SET state = ?, gid = ? WHERE coupon_id = ? AND gid = ? AND state = ?",
                 to, gid, delivery.ticket().couponId(), delivery.gid(), from) != 1) {
             throw new IllegalStateException(
                     "coupon_id=" + delivery.ticket().couponId() + " is not " + from + " by gid=" + delivery.gid());
@@ -91,8 +91,9 @@ public final class CouponService {
 
     private static void log(Connection connection, Delivery delivery) throws SQLException {
         Sql.update(connection, "INSERT INTO " + schema(delivery.tenant())
-                        + ".effect_log (gid, branch_id, op, engine, coupon_id) VALUES (?, ?, ?, ?, ?)",
-                delivery.gid(), delivery.branchId(), delivery.operation().name(), delivery.engine(), delivery.ticket().couponId());
+                + ".effect_log (gid, branch_id, op, engine, coupon_id) VALUES (?, ?, ?, ?, ?)",
+                delivery.gid(), delivery.branchId(), delivery.operation().name(), delivery.engine(),
+                delivery.ticket().couponId());
     }
 
     /** The schema that holds the tables of a tenant. */
@@ -102,7 +103,8 @@ public final class CouponService {
 
     /** The endpoints of the service with their effects. */
     public static List<Route> routes(PlantedBug plant) {
-        List<Route> routes = MallService.COUPON.routes(CouponService::lock, CouponService::confirm, CouponService::unlock,
+        List<Route> routes = MallService.COUPON.routes(CouponService::lock, CouponService::confirm,
+                CouponService::unlock,
                 CouponService::use, CouponService::giveBack);
         return plant == PlantedBug.COUPON_CANCEL_BURNS
                 ? routes.stream().map(route -> route.doing(Operation.CANCEL, CouponService::confirm)).toList()

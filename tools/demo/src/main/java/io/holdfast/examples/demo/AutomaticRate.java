@@ -16,7 +16,8 @@ final class AutomaticRate {
     static int lowest(DemoSettings settings) {
         int forAllTenants = RunResult.ORDERS_FOR_EVERYTHING * Math.max(1, settings.tenants());
         int orders = forAllTenants <= MAX_RATE * settings.seconds() ? forAllTenants : RunResult.ORDERS_FOR_EVERYTHING;
-        return Math.clamp(Math.ceilDiv(orders, settings.seconds()), settings.move() ? MigrationDriver.ENOUGH_FOR_5 : 1, MAX_RATE);
+        return Math.clamp(Math.ceilDiv(orders, settings.seconds()), settings.move() ? MigrationDriver.ENOUGH_FOR_5 : 1,
+                MAX_RATE);
     }
 
     /** @param ordersPerSecond the throughput of the warm-up */

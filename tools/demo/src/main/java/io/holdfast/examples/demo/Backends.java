@@ -96,11 +96,11 @@ record Backends(Map<MallService, String> urls, @Nullable Integer redisPort) {
     private static Backends startReal(WorkDirectory directory)
             throws MissingProgramException, IOException, SQLException, InterruptedException {
         // The fastest first, so that a missing program is reported early.
-            RedisServer redis = RedisServer.start(directory, "--appendonly", "yes", "--appendfsync", "always",
-                    "--maxmemory-policy", "noeviction");
-            PostgresServer postgres = PostgresServer.start(directory);
-            MariaDbServer mariaDb = MariaDbServer.start(directory, "--max-connections=100");
-            return new Backends(urls(mariaDb::url, postgres::url), redis.port());
+        RedisServer redis = RedisServer.start(directory, "--appendonly", "yes", "--appendfsync", "always",
+                "--maxmemory-policy", "noeviction");
+        PostgresServer postgres = PostgresServer.start(directory);
+        MariaDbServer mariaDb = MariaDbServer.start(directory, "--max-connections=100");
+        return new Backends(urls(mariaDb::url, postgres::url), redis.port());
     }
 
     /** Creates a database for each service. */

@@ -49,7 +49,7 @@ final class Demo {
     private final Recovery recovery = new Recovery();
     private final LoadStatistics statistics = new LoadStatistics();
 
-    Demo(DemoSettings settings,  PrintWriter out) {
+    Demo(DemoSettings settings, PrintWriter out) {
         this.settings = settings.automaticRate() ? settings.withRate(AutomaticRate.lowest(settings)) : settings;
         this.out = out;
     }
@@ -69,32 +69,32 @@ final class Demo {
         RestClient coordinator = new RestClient(new CoordinatorNodes(shop.config().coordinator(), administrator),
                 ANSWER_WAIT);
         awaitReady(coordinator, shop);
-            say("coordinator " + shop.config().coordinator().stream().map(URI::toString).collect(Collectors.joining(" "))
-                    + ", gateway " + shop.config().gateway());
-            for (MallService service : MallService.values()) {
-                say(service.wireName() + " service " + shop.config().service(service) + ", database "
-                        + shop.evidence().url(service));
-            }
-            if (shop.config().hasTenants()) {
-                say(settings.tenants() + " tenants, settings " + shop.tokens().settingsFile());
-            }
-            if (shop.evidence().redisPort() != null) {
-                say("hot items in Redis, port " + shop.evidence().redisPort());
-            }
-            say("console  " + shop.consoleUrl()
-                    + (settings.keep() || settings.move() ? "" : " (add --keep to use it after the run)"));
-            if (shop.config().hasTenants()) {
-                say("         sign in with the token in " + shop.tokens().adminFile());
-            }
-            Report report;
-            try (JournalWriter journal = new JournalWriter(shop.evidence().journal())) {
-                report = play(shop, coordinator, journal);
-            }
-            publisher.publish(report);
-            if (settings.keep() && report.isOk()) {
-                new KeptShop(settings, shop, coordinator, out).run();
-            }
-            return report;
+        say("coordinator " + shop.config().coordinator().stream().map(URI::toString).collect(Collectors.joining(" "))
+                + ", gateway " + shop.config().gateway());
+        for (MallService service : MallService.values()) {
+            say(service.wireName() + " service " + shop.config().service(service) + ", database "
+                    + shop.evidence().url(service));
+        }
+        if (shop.config().hasTenants()) {
+            say(settings.tenants() + " tenants, settings " + shop.tokens().settingsFile());
+        }
+        if (shop.evidence().redisPort() != null) {
+            say("hot items in Redis, port " + shop.evidence().redisPort());
+        }
+        say("console  " + shop.consoleUrl()
+                + (settings.keep() || settings.move() ? "" : " (add --keep to use it after the run)"));
+        if (shop.config().hasTenants()) {
+            say("         sign in with the token in " + shop.tokens().adminFile());
+        }
+        Report report;
+        try (JournalWriter journal = new JournalWriter(shop.evidence().journal())) {
+            report = play(shop, coordinator, journal);
+        }
+        publisher.publish(report);
+        if (settings.keep() && report.isOk()) {
+            new KeptShop(settings, shop, coordinator, out).run();
+        }
+        return report;
     }
 
     private void warmUp(RunningShop shop, GatewayClient gateway) throws IOException, SQLException {
@@ -130,7 +130,7 @@ final class Demo {
         return unfinished;
     }
 
-    private Report play(RunningShop shop,  RestClient coordinator, JournalWriter journal)
+    private Report play(RunningShop shop, RestClient coordinator, JournalWriter journal)
             throws IOException, SQLException, InterruptedException {
         FaultTotals faults = new FaultTotals();
         Killer killer;

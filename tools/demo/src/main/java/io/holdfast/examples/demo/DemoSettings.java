@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * @param localWorkers the maximum number of workers that each node starts itself, 0 to 16
  */
 record DemoSettings(int seconds, int rate, long seed, boolean faults, int kills, int nodes, int workers,
-        Components components,  Path report, PlantedBug plant, boolean move, @Nullable URI old,
+        Components components, Path report, PlantedBug plant, boolean move, @Nullable URI old,
         List<OrderMode> kinds, int tenants, boolean automaticRate, boolean keep, int localWorkers) {
     private static final int MOST_SECONDS = 3600;
     static final int MOST_RATE = 1000;
@@ -82,7 +82,8 @@ record DemoSettings(int seconds, int rate, long seed, boolean faults, int kills,
     }
 
     DemoSettings withRate(int ordersPerSecond) {
-        return new DemoSettings(seconds, ordersPerSecond, seed, faults, kills, nodes, workers, components, report, plant, move, old, kinds, tenants, automaticRate, keep, localWorkers);
+        return new DemoSettings(seconds, ordersPerSecond, seed, faults, kills, nodes, workers, components, report,
+                plant, move, old, kinds, tenants, automaticRate, keep, localWorkers);
     }
 
     /** How many transactions have to be unfinished at a kill. At the first steps of a move there are few. */

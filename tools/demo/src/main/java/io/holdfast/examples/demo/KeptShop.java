@@ -34,7 +34,7 @@ final class KeptShop {
     private final PrintWriter out;
     private final NumberControl rate = new NumberControl("orders per second", DemoSettings.MOST_RATE);
 
-    KeptShop(DemoSettings settings, RunningShop shop,  RestClient coordinator, PrintWriter out) {
+    KeptShop(DemoSettings settings, RunningShop shop, RestClient coordinator, PrintWriter out) {
         this.settings = settings;
         this.shop = shop;
         this.coordinator = coordinator;

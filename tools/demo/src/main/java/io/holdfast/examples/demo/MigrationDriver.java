@@ -37,7 +37,7 @@ import java.util.function.BooleanSupplier;
  * @param old     address of the old engine
  * @param fresh   address of Holdfast
  */
-record MigrationDriver(WorkDirectory directory,  String journal, URI old, URI fresh, Path settings) {
+record MigrationDriver(WorkDirectory directory, String journal, URI old, URI fresh, Path settings) {
     private static final ObjectMapper JSON = new ObjectMapper();
     /** Steps after the first one, which a person takes. */
     private static final int STEPS = 5;
@@ -64,7 +64,7 @@ record MigrationDriver(WorkDirectory directory,  String journal, URI old, URI fr
             gates: {window: 10s, least: 5, failed: 30%%, slow: 100%%, changedOver: 50%%}
             """;
 
-    static MigrationDriver start(DemoSettings settings, WorkDirectory directory,  String journal, URI fresh)
+    static MigrationDriver start(DemoSettings settings, WorkDirectory directory, String journal, URI fresh)
             throws IOException {
         URI given = settings.old();
         URI old = given == null
@@ -160,7 +160,8 @@ record MigrationDriver(WorkDirectory directory,  String journal, URI old, URI fr
 
     /** @param settled {@code null} or {@code not null} */
     private List<OldFault> oldFaults(String settled) throws SQLException {
-        return rows("select gid, problem" + OLD_FAULTS + settled, row -> new OldFault(row.getString(1), row.getString(2)));
+        return rows("select gid, problem" + OLD_FAULTS + settled,
+                row -> new OldFault(row.getString(1), row.getString(2)));
     }
 
     private record OldFault(String gid, String problem) {}

@@ -65,7 +65,8 @@ final class Progress implements AutoCloseable {
         String line = String.format(Locale.ROOT,
                 "%4d s  placed %5d  confirmed %5d  rejected %5d  open %4d  kills %d",
                 TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startedAtNanos), statistics.placedCount(),
-                statistics.confirmedCount(), statistics.rejectedCount(), statistics.unknownCount() + statistics.unfinishedCount(),
+                statistics.confirmedCount(), statistics.rejectedCount(),
+                statistics.unknownCount() + statistics.unfinishedCount(),
                 kills.getAsInt());
         if (isTerminal) {
             out.print(IN_PLACE.formatted(line));

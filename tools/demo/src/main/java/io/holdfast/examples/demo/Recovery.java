@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /** Measures from each kill to the first durable decision after it. Thread-safe. */
-final class Recovery  {
+final class Recovery {
     private final List<Long> recoveriesMillis = new ArrayList<>();
     private long killedAtNanos;
     private long goneAtNanos;

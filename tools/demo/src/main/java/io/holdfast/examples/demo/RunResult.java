@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
  * @param move              how the move has ended; null without one
  * @param isolation         the separation of the tenants; null without tenants
  */
-record RunResult(DemoSettings settings, Findings findings, LoadStatistics statistics, Map<FaultKind, FaultCounts.Count> faults,
+record RunResult(DemoSettings settings, Findings findings, LoadStatistics statistics,
+        Map<FaultKind, FaultCounts.Count> faults,
         List<Integer> unfinishedAtKills, int gatewayKills, int workerKills, List<Long> recoveriesMillis,
         int unfinishedAtEnd, @Nullable MoveResult move, @Nullable SchemaIsolation isolation) {
     /** With fewer orders it may be chance that a fault did not occur, or that no compensation was needed. */

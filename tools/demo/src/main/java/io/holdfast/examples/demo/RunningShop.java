@@ -134,7 +134,8 @@ record RunningShop(ShopConfig config, List<HoldfastServer> nodes, List<ChildProc
     }
 
     Evidence evidence() {
-        return new Evidence(backends.url(MallService.ORDER), backends.url(MallService.PAY), backends.url(MallService.STOCK),
+        return new Evidence(backends.url(MallService.ORDER), backends.url(MallService.PAY),
+                backends.url(MallService.STOCK),
                 backends.url(MallService.COUPON), backends.redisPort(), config.directory().resolve("journal.jsonl"));
     }
 

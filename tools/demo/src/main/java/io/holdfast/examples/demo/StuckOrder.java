@@ -14,14 +14,15 @@ import java.net.http.HttpResponse;
 import java.time.Duration;
 
 /** An order whose buyer has a confirmation, but whose money stays frozen until the pay service's risk review is closed. */
-record StuckOrder(Market market, RunningShop shop,  RestClient coordinator) {
+record StuckOrder(Market market, RunningShop shop, RestClient coordinator) {
     /** Longer than the two minutes after which the coordinator flags any transaction without progress. */
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
     private static final long POLL_MILLIS = 200;
 
     /** Returns when the order needs attention. */
     void place(ManualLoad load) throws IOException, InterruptedException {
-        RestClient.HTTP.send(HttpRequest.newBuilder(review()).timeout(TIMEOUT).PUT(HttpRequest.BodyPublishers.noBody()).build(),
+        RestClient.HTTP.send(
+                HttpRequest.newBuilder(review()).timeout(TIMEOUT).PUT(HttpRequest.BodyPublishers.noBody()).build(),
                 HttpResponse.BodyHandlers.discarding());
         load.place(market.stuckOrder());
         Backoff backoff = new Backoff(POLL_MILLIS, POLL_MILLIS, TIMEOUT.toSeconds());

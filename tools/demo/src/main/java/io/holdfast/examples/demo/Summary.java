@@ -106,7 +106,8 @@ record Summary(RunResult result, PrintWriter out) {
                 findings.count(Check.DUPLICATED), findings.count(Check.PHANTOM), findings.count(Check.MIXED));
         line("safety   money: %d cents of drift, %d cents left frozen", findings.count(Check.MONEY_DRIFT),
                 findings.count(Check.FROZEN_LEFT));
-        line("safety   resources: %d oversold, %d reservations left", findings.count(Check.OVERSOLD), findings.count(Check.RESERVATIONS_LEFT));
+        line("safety   resources: %d oversold, %d reservations left", findings.count(Check.OVERSOLD),
+                findings.count(Check.RESERVATIONS_LEFT));
         MoveResult move = result.move();
         if (move != null) {
             line("move     at %s after %d traffic changes (slowest: %d ms) and %d automatic rollbacks", move.step(),

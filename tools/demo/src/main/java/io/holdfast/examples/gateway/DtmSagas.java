@@ -31,7 +31,10 @@ record DtmSagas(CoordinatorNodes nodes) {
         try {
             Http.Answer response = client(node, gid).post("submit", Map.of("gid", gid, "trans_type", "saga",
                     "request_timeout", CALL_SECONDS, "retry_interval", RETRY_SECONDS, "steps",
-                    steps.stream().map(step -> Map.of("action", step.action.toString(), "compensate", step.compensate.toString())).toList(),
+                    steps.stream()
+                            .map(step -> Map.of("action", step.action.toString(), "compensate",
+                                    step.compensate.toString()))
+                            .toList(),
                     "payloads", steps.stream().map(Step::payload).toList()));
             if (response.isSuccess() || response.status() == HttpStatus.CONFLICT.code()) {
                 return RUNNING;

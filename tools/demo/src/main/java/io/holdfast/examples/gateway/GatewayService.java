@@ -55,7 +55,8 @@ public final class GatewayService {
     private Placement direct() {
         RetryingCoordinator coordinator = retrying(config.nodes());
         SagaFlow saga = new SagaFlow(coordinator, coordinator::await, services);
-        return new DirectPlacement(catalogue, coordinator, new TccFlow(coordinator, services, config.plant(), false), saga,
+        return new DirectPlacement(catalogue, coordinator, new TccFlow(coordinator, services, config.plant(), false),
+                saga,
                 saga::placeMixed);
     }
 

@@ -18,7 +18,7 @@ final class TccFlow implements OrderFlow {
     private final boolean isRouted;
 
     /** @param isRouted whether an order that this coordinator does not begin can go elsewhere */
-    TccFlow(RetryingCoordinator coordinator,  Services services, PlantedBug plant,
+    TccFlow(RetryingCoordinator coordinator, Services services, PlantedBug plant,
             boolean isRouted) {
         this.coordinator = coordinator;
         this.services = services;

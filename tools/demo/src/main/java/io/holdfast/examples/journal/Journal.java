@@ -60,7 +60,8 @@ public final class Journal {
                     new Entry(require(before, line).asked(), line.status(), line.status(), line.reason()));
             case RESOLVED -> {
                 Entry status = require(before, line);
-                byRequest.put(line.requestId(), new Entry(status.asked(), status.first(), line.status(), line.reason()));
+                byRequest.put(line.requestId(),
+                        new Entry(status.asked(), status.first(), line.status(), line.reason()));
             }
         }
     }

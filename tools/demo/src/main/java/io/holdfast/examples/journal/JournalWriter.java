@@ -29,12 +29,14 @@ public final class JournalWriter implements AutoCloseable {
 
     /** Records the outcome that the client saw. */
     public void responded(String requestId, OrderStatus status, String reason) {
-        append(new JournalLine(JournalLine.Event.RESPONDED, requestId, status, reason, null, System.currentTimeMillis()));
+        append(new JournalLine(JournalLine.Event.RESPONDED, requestId, status, reason, null,
+                System.currentTimeMillis()));
     }
 
     /** Records the outcome that the client found out later. */
     public void resolved(String requestId, OrderStatus status, String reason) {
-        append(new JournalLine(JournalLine.Event.RESOLVED, requestId, status, reason, null, System.currentTimeMillis()));
+        append(new JournalLine(JournalLine.Event.RESOLVED, requestId, status, reason, null,
+                System.currentTimeMillis()));
     }
 
     @Override

@@ -34,7 +34,8 @@ final class Client {
      * @param catalogue the prices and merchants that the client sees
      * @param watch     receives the {@link System#nanoTime} at which each confirmed order was first sent
      */
-    Client(Catalogue catalogue, GatewayClient gateway, JournalWriter journal, LoadStatistics statistics, LongConsumer watch) {
+    Client(Catalogue catalogue, GatewayClient gateway, JournalWriter journal, LoadStatistics statistics,
+            LongConsumer watch) {
         this.catalogue = catalogue;
         this.gateway = gateway;
         this.journal = journal;

@@ -36,7 +36,8 @@ public final class LoadGenerator {
      * @param orders        how many orders to place
      * @param ratePerSecond the number of orders per second
      */
-    public LoadGenerator(Market market, GatewayClient gateway, JournalWriter journal, LoadStatistics statistics, LongConsumer watch,
+    public LoadGenerator(Market market, GatewayClient gateway, JournalWriter journal, LoadStatistics statistics,
+            LongConsumer watch,
             int orders, int ratePerSecond) {
         this.market = market;
         this.client = new Client(market.catalogue(), gateway, journal, statistics, watch);

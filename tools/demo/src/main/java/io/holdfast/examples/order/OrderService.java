@@ -74,9 +74,11 @@ public final class OrderService {
         OrderTicket ticket = delivery.ticket();
         // A random number, not derived from the request: the key must not prevent a request from becoming two orders.
         String orderNo = UUID.randomUUID().toString();
-        Sql.update(connection, "INSERT INTO orders (order_no, request_id, gid, engine, user_id, sku_id, qty, amount_cent, coupon_id,"
+        Sql.update(connection,
+                "INSERT INTO orders (order_no, request_id, gid, engine, user_id, sku_id, qty, amount_cent, coupon_id,"
                         + " status) VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?)",
-                orderNo, ticket.requestId(), delivery.gid(), delivery.engine(), ticket.userId(), ticket.skuId(), ticket.qty(), ticket.amountCent(), ticket.couponId(), status);
+                orderNo, ticket.requestId(), delivery.gid(), delivery.engine(), ticket.userId(), ticket.skuId(),
+                ticket.qty(), ticket.amountCent(), ticket.couponId(), status);
         log(connection, delivery, List.of(orderNo));
     }
 
@@ -94,7 +96,8 @@ public final class OrderService {
     /** Adds one row for each changed order. */
     private static void log(Connection connection, Delivery delivery, List<String> orderNos) throws SQLException {
         for (String orderNo : orderNos) {
-            Sql.update(connection, "INSERT INTO effect_log (gid, branch_id, op, engine, order_no) VALUES (?, ?, ?, ?, ?)",
+            Sql.update(connection,
+                    "INSERT INTO effect_log (gid, branch_id, op, engine, order_no) VALUES (?, ?, ?, ?, ?)",
                     delivery.gid(), delivery.branchId(), delivery.operation().name(), delivery.engine(), orderNo);
         }
     }

@@ -57,7 +57,8 @@ public final class PayService {
      */
     public static void open(Connection connection, String accountId, String kind, long initialCent)
             throws SQLException {
-        Sql.update(connection, "INSERT INTO account (account_id, kind, initial_cent, available_cent) VALUES (?, ?, ?, ?)",
+        Sql.update(connection,
+                "INSERT INTO account (account_id, kind, initial_cent, available_cent) VALUES (?, ?, ?, ?)",
                 accountId, kind, initialCent, initialCent);
     }
 
@@ -96,7 +97,8 @@ public final class PayService {
     private static void withdraw(Connection connection, Delivery delivery, long toFrozen)
             throws SQLException, RejectedException {
         OrderTicket ticket = delivery.ticket();
-        if (Sql.update(connection, "UPDATE account SET available_cent = available_cent - ?, frozen_cent = frozen_cent + ?"
+        if (Sql.update(connection,
+                "UPDATE account SET available_cent = available_cent - ?, frozen_cent = frozen_cent + ?"
                         + " WHERE account_id = ? AND available_cent >= ?",
                 ticket.amountCent(), toFrozen, ticket.payer(), ticket.amountCent()) == 0) {
             throw new RejectedException("insufficient_balance");
@@ -106,7 +108,8 @@ public final class PayService {
 
     static void change(Connection connection, Delivery delivery, String accountId, long available, long frozen)
             throws SQLException {
-        if (Sql.update(connection, "UPDATE account SET available_cent = available_cent + ?, frozen_cent = frozen_cent + ?"
+        if (Sql.update(connection,
+                "UPDATE account SET available_cent = available_cent + ?, frozen_cent = frozen_cent + ?"
                         + " WHERE account_id = ?",
                 available, frozen, accountId) != 1) {
             throw new IllegalStateException("account_id=" + accountId + " does not exist");
@@ -117,8 +120,9 @@ public final class PayService {
     private static void log(Connection connection, Delivery delivery, String accountId, long available, long frozen)
             throws SQLException {
         Sql.update(connection, "INSERT INTO ledger (gid, branch_id, op, engine, account_id, d_available, d_frozen)"
-                        + " VALUES (?, ?, ?, ?, ?, ?, ?)",
-                delivery.gid(), delivery.branchId(), delivery.operation().name(), delivery.engine(), accountId, available, frozen);
+                + " VALUES (?, ?, ?, ?, ?, ?, ?)",
+                delivery.gid(), delivery.branchId(), delivery.operation().name(), delivery.engine(), accountId,
+                available, frozen);
     }
 
     /** The endpoints of the service with their effects. */

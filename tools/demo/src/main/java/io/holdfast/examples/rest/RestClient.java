@@ -44,11 +44,11 @@ public final class RestClient {
      * @param nodes      the addresses of the coordinator
      * @param answerWait the longest wait for an answer
      */
-    public RestClient( CoordinatorNodes nodes, Duration answerWait) {
-        this( nodes, answerWait, Map.of());
+    public RestClient(CoordinatorNodes nodes, Duration answerWait) {
+        this(nodes, answerWait, Map.of());
     }
 
-    private RestClient( CoordinatorNodes nodes, Duration answerWait, Map<String, String> headers) {
+    private RestClient(CoordinatorNodes nodes, Duration answerWait, Map<String, String> headers) {
         this.headers = headers;
         this.nodes = nodes;
         this.answerWait = answerWait;
@@ -56,7 +56,7 @@ public final class RestClient {
 
     /** Returns a client that sends these headers with every request. */
     public RestClient withHeaders(Map<String, String> forwarded) {
-        return new RestClient( nodes, answerWait, forwarded);
+        return new RestClient(nodes, answerWait, forwarded);
     }
 
     /** Begins a TCC with all its branches. If it exists already, the answer is its present state. */

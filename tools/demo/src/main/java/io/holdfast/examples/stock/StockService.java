@@ -59,7 +59,7 @@ public final class StockService {
             long qty)
             throws SQLException {
         Sql.update(connection, "INSERT INTO " + schema(tenant)
-                        + ".sku (sku_id, tenant_id, hot, initial_qty, available) VALUES (?, ?, ?, ?, ?)",
+                + ".sku (sku_id, tenant_id, hot, initial_qty, available) VALUES (?, ?, ?, ?, ?)",
                 skuId, merchantId, isHot, qty, qty);
     }
 
@@ -124,9 +124,10 @@ public final class StockService {
             throw new RejectedException("insufficient_stock");
         }
         Sql.update(connection, "INSERT INTO " + schema(delivery.tenant())
-                        + ".reservation (gid, branch_id, order_no, sku_id, qty, state, engine)"
-                        + " VALUES (?, ?, ?, ?, ?, ?, ?)",
-                delivery.gid(), delivery.branchId(), delivery.ticket().requestId(), delivery.ticket().skuId(), delivery.ticket().qty(), change.state, delivery.engine());
+                + ".reservation (gid, branch_id, order_no, sku_id, qty, state, engine)"
+                + " VALUES (?, ?, ?, ?, ?, ?, ?)",
+                delivery.gid(), delivery.branchId(), delivery.ticket().requestId(), delivery.ticket().skuId(),
+                delivery.ticket().qty(), change.state, delivery.engine());
     }
 
     private static void finish(Connection connection, Delivery delivery, Change change) throws SQLException {
@@ -134,7 +135,7 @@ public final class StockService {
             throw new IllegalStateException("sku_id=" + delivery.ticket().skuId() + " does not exist");
         }
         if (Sql.update(connection, "UPDATE " + schema(delivery.tenant())
-                        + ".reservation SET state = ?, updated_at = now() WHERE gid = ? AND branch_id = ?",
+                + ".reservation SET state = ?, updated_at = now() WHERE gid = ? AND branch_id = ?",
                 change.state, delivery.gid(), delivery.branchId()) != 1) {
             throw new IllegalStateException("gid=" + delivery.gid() + " has no reservation");
         }
@@ -144,15 +145,16 @@ public final class StockService {
     private static int change(Connection connection, Delivery delivery, Change change, long leastAvailable)
             throws SQLException {
         if (Sql.update(connection, "UPDATE " + schema(delivery.tenant())
-                        + ".sku SET available = available + ?, frozen = frozen + ?, sold = sold + ?,"
-                        + " version = version + 1 WHERE sku_id = ? AND available >= ?",
+                + ".sku SET available = available + ?, frozen = frozen + ?, sold = sold + ?,"
+                + " version = version + 1 WHERE sku_id = ? AND available >= ?",
                 change.available, change.frozen, change.sold, delivery.ticket().skuId(), leastAvailable) == 0) {
             return 0;
         }
         Sql.update(connection, "INSERT INTO " + schema(delivery.tenant())
-                        + ".effect_log (gid, branch_id, op, engine, sku_id, d_available, d_frozen, d_sold)"
-                        + " VALUES (?, ?, ?, ?, ?, ?, ?, ?)",
-                delivery.gid(), delivery.branchId(), delivery.operation().name(), delivery.engine(), delivery.ticket().skuId(), change.available, change.frozen, change.sold);
+                + ".effect_log (gid, branch_id, op, engine, sku_id, d_available, d_frozen, d_sold)"
+                + " VALUES (?, ?, ?, ?, ?, ?, ?, ?)",
+                delivery.gid(), delivery.branchId(), delivery.operation().name(), delivery.engine(),
+                delivery.ticket().skuId(), change.available, change.frozen, change.sold);
         return 1;
     }
 

@@ -32,7 +32,8 @@ public record TenantTokens(Path directory) {
         issue(adminFile());
         issue(workerFile());
         StringBuilder yaml = new StringBuilder("tenants: ").append(tenants.stream().map(Tenant::name).toList())
-                .append("\ntokens:\n  workers: {role: worker, sha256: '%s'}\n".formatted(Tokens.sha256(read(workerFile()))));
+                .append("\ntokens:\n  workers: {role: worker, sha256: '%s'}\n"
+                        .formatted(Tokens.sha256(read(workerFile()))));
         for (Tenant tenant : tenants) {
             issue(file(tenant));
             yaml.append("  %1$s-shop: {role: service, tenant: %1$s, sha256: '%2$s'}\n".formatted(tenant.name(),

@@ -16,9 +16,10 @@ public enum Check {
             SELECT count(DISTINCT o.request_id) FROM orders o LEFT JOIN journal j USING (request_id)
             WHERE o.status = 'CONFIRMED' AND j.last_status IS DISTINCT FROM 'CONFIRMED'"""),
     /** Items of which more are sold or reserved than existed, and negative quantities and balances. */
-    OVERSOLD("oversold", Section.SAFETY, """
-            SELECT (SELECT count(*) FROM account WHERE available_cent < 0 OR frozen_cent < 0)
-              + (SELECT count(*) FROM sku WHERE sold + frozen > initial_qty OR available < 0 OR frozen < 0 OR sold < 0)"""),
+    OVERSOLD("oversold", Section.SAFETY,
+            """
+                    SELECT (SELECT count(*) FROM account WHERE available_cent < 0 OR frozen_cent < 0)
+                      + (SELECT count(*) FROM sku WHERE sold + frozen > initial_qty OR available < 0 OR frozen < 0 OR sold < 0)"""),
     /** By how much the sum of all balances has changed. */
     MONEY_DRIFT("moneyDriftCent", Section.SAFETY, """
             SELECT abs(coalesce(sum(available_cent + frozen_cent - initial_cent), 0))::bigint FROM account"""),
@@ -42,13 +43,14 @@ public enum Check {
     MISPAID("mispaidCent", Section.DETAILS, """
             SELECT coalesce(sum(abs(price - paid)), 0)::bigint FROM by_transaction WHERE price <> 0 AND paid <> 0"""),
     /** The difference between the payments of each buyer and the price of their confirmed orders. */
-    MISCHARGED("mischargedCent", Section.DETAILS, """
-            WITH owed AS (SELECT gid, 'user-' || user_id AS account_id, sum(amount_cent) AS price_cent FROM orders
-              WHERE status = 'CONFIRMED' GROUP BY gid, user_id),
-            taken AS (SELECT gid, account_id, -sum(d_available) AS taken_cent FROM ledger JOIN account USING (account_id)
-              WHERE kind <> 'merchant' GROUP BY gid, account_id)
-            SELECT coalesce(sum(abs(coalesce(o.price_cent, 0) - coalesce(t.taken_cent, 0))), 0)::bigint
-            FROM owed o FULL JOIN taken t USING (gid, account_id)"""),
+    MISCHARGED("mischargedCent", Section.DETAILS,
+            """
+                    WITH owed AS (SELECT gid, 'user-' || user_id AS account_id, sum(amount_cent) AS price_cent FROM orders
+                      WHERE status = 'CONFIRMED' GROUP BY gid, user_id),
+                    taken AS (SELECT gid, account_id, -sum(d_available) AS taken_cent FROM ledger JOIN account USING (account_id)
+                      WHERE kind <> 'merchant' GROUP BY gid, account_id)
+                    SELECT coalesce(sum(abs(coalesce(o.price_cent, 0) - coalesce(t.taken_cent, 0))), 0)::bigint
+                    FROM owed o FULL JOIN taken t USING (gid, account_id)"""),
     /** The difference between balances and ledger. */
     LEDGER_DRIFT("ledgerDriftCent", Section.DETAILS, """
             SELECT coalesce(sum(abs(a.available_cent - a.initial_cent - coalesce(l.available, 0))
@@ -56,11 +58,12 @@ public enum Check {
             FROM account a LEFT JOIN (SELECT account_id, sum(d_available) AS available, sum(d_frozen) AS frozen
               FROM ledger GROUP BY account_id) l USING (account_id)"""),
     /** The difference between the units sold and the units in confirmed orders. */
-    MISDELIVERED("misdelivered", Section.DETAILS, """
-            WITH owed AS (SELECT gid, sku_id, sum(qty) AS qty FROM orders WHERE status = 'CONFIRMED' GROUP BY gid, sku_id),
-            given AS (SELECT gid, sku_id, sum(d_sold) AS qty FROM stock_effect GROUP BY gid, sku_id)
-            SELECT coalesce(sum(abs(coalesce(o.qty, 0) - coalesce(g.qty, 0))), 0)::bigint
-            FROM owed o FULL JOIN given g USING (gid, sku_id)"""),
+    MISDELIVERED("misdelivered", Section.DETAILS,
+            """
+                    WITH owed AS (SELECT gid, sku_id, sum(qty) AS qty FROM orders WHERE status = 'CONFIRMED' GROUP BY gid, sku_id),
+                    given AS (SELECT gid, sku_id, sum(d_sold) AS qty FROM stock_effect GROUP BY gid, sku_id)
+                    SELECT coalesce(sum(abs(coalesce(o.qty, 0) - coalesce(g.qty, 0))), 0)::bigint
+                    FROM owed o FULL JOIN given g USING (gid, sku_id)"""),
     /** The difference between quantities, their log and the initial stock. */
     STOCK_DRIFT("stockDrift", Section.DETAILS, """
             SELECT coalesce(sum(abs(s.available - s.initial_qty - coalesce(l.available, 0))

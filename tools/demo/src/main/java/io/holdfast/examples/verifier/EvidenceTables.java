@@ -69,7 +69,8 @@ final class EvidenceTables {
         insert(tables, "journal", journal.stream().map(EvidenceTables::row).toList());
         for (MallService service : MallService.values()) {
             try (Connection source = DriverManager.getConnection(tenant.login(evidence.url(service)))) {
-                for (Map.Entry<String, String> copy : queries(service, tenant.schemaOr(service.wireName())).entrySet()) {
+                for (Map.Entry<String, String> copy : queries(service, tenant.schemaOr(service.wireName()))
+                        .entrySet()) {
                     insert(tables, copy.getKey(), Sql.query(source, copy.getValue(), EvidenceTables::row));
                 }
             }
@@ -90,7 +91,8 @@ final class EvidenceTables {
     private static Map<String, String> queries(MallService service, String schema) {
         return switch (service) {
             case ORDER -> Map.of(
-                    "orders", "SELECT request_id, gid, user_id, sku_id, qty, amount_cent, coupon_id, status FROM orders",
+                    "orders",
+                    "SELECT request_id, gid, user_id, sku_id, qty, amount_cent, coupon_id, status FROM orders",
                     "order_effect", "SELECT gid, branch_id, op FROM effect_log");
             case PAY -> Map.of(
                     "account", "SELECT account_id, kind, initial_cent, available_cent, frozen_cent FROM account",
@@ -108,7 +110,8 @@ final class EvidenceTables {
 
     private static List<@Nullable Object> row(Journal.Entry entry) {
         OrderTicket asked = entry.asked();
-        return Arrays.asList(asked.requestId(), entry.first().name(), entry.last().name(), entry.reason(), asked.userId(),
+        return Arrays.asList(asked.requestId(), entry.first().name(), entry.last().name(), entry.reason(),
+                asked.userId(),
                 asked.merchantId(), asked.skuId(), asked.qty(), asked.amountCent(), asked.couponId());
     }
 

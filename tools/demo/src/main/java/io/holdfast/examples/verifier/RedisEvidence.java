@@ -62,6 +62,7 @@ final class RedisEvidence {
 
     private void addEffect(long skuId, RedisStock.Mark mark, Step step) throws SQLException {
         Sql.update(tables, "INSERT INTO pg_temp.stock_effect VALUES (?, ?, ?, ?, ?, ?, ?)",
-                mark.gid(), mark.branchId(), step.operation.name(), skuId, step.available * mark.pieces(), step.frozen * mark.pieces(), step.sold * mark.pieces());
+                mark.gid(), mark.branchId(), step.operation.name(), skuId, step.available * mark.pieces(),
+                step.frozen * mark.pieces(), step.sold * mark.pieces());
     }
 }

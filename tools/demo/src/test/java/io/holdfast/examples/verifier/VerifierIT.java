@@ -111,8 +111,9 @@ class VerifierIT {
 
     @Test
     void anOrderThatWasPromisedAndIsCancelledIsLost() throws Exception {
-        Sql.update(orders, "INSERT INTO orders (order_no, request_id, gid, engine, user_id, sku_id, qty, amount_cent, status)"
-                + " VALUES ('n', 'r3', 'g3', 'saga', 1, 1, 1, 500, 'CANCELLED')");
+        Sql.update(orders,
+                "INSERT INTO orders (order_no, request_id, gid, engine, user_id, sku_id, qty, amount_cent, status)"
+                        + " VALUES ('n', 'r3', 'g3', 'saga', 1, 1, 1, 500, 'CANCELLED')");
         tell("r3", OrderStatus.CONFIRMED, "");
 
         assertThat(failed(verify(), Check.Section.SAFETY)).isEqualTo(Map.of(Check.LOST, 1L));
@@ -144,7 +145,8 @@ class VerifierIT {
 
         Findings findings = verify();
         assertThat(failed(findings, Check.Section.SAFETY)).isEqualTo(Map.of(Check.DUPLICATED, 1L));
-        assertThat(failed(findings, Check.Section.DETAILS)).isEqualTo(Map.of(Check.DOUBLE_EFFECTS, 1L, Check.MISPAID, PRICE_CENT, Check.MISCHARGED, PRICE_CENT));
+        assertThat(failed(findings, Check.Section.DETAILS))
+                .isEqualTo(Map.of(Check.DOUBLE_EFFECTS, 1L, Check.MISPAID, PRICE_CENT, Check.MISCHARGED, PRICE_CENT));
     }
 
     @Test
@@ -195,24 +197,28 @@ class VerifierIT {
 
     @Test
     void frozenMoneyIsLeft() throws Exception {
-        Sql.update(pay, "UPDATE account SET available_cent = available_cent - 300, frozen_cent = 300 WHERE account_id = 'user-1'");
+        Sql.update(pay,
+                "UPDATE account SET available_cent = available_cent - 300, frozen_cent = 300 WHERE account_id = 'user-1'");
 
         assertThat(failed(verify(), Check.Section.SAFETY)).isEqualTo(Map.of(Check.FROZEN_LEFT, 300L));
     }
 
     @Test
     void aHoldThatWasNeverClosedIsLeftTogetherWithItsMoney() throws Exception {
-        Sql.update(pay, "UPDATE account SET available_cent = available_cent - 300, frozen_cent = 300 WHERE account_id = 'user-1'");
+        Sql.update(pay,
+                "UPDATE account SET available_cent = available_cent - 300, frozen_cent = 300 WHERE account_id = 'user-1'");
         Sql.update(pay, "INSERT INTO ledger (gid, branch_id, op, engine, account_id, d_available, d_frozen)"
                 + " VALUES ('g2', '03', 'TRY', 'tcc', 'user-1', -300, 300)");
 
-        assertThat(failed(verify(), Check.Section.SAFETY)).isEqualTo(Map.of(Check.FROZEN_LEFT, 300L, Check.RESERVATIONS_LEFT, 1L));
+        assertThat(failed(verify(), Check.Section.SAFETY))
+                .isEqualTo(Map.of(Check.FROZEN_LEFT, 300L, Check.RESERVATIONS_LEFT, 1L));
     }
 
     @Test
     void aPendingOrderIsLeft() throws Exception {
-        Sql.update(orders, "INSERT INTO orders (order_no, request_id, gid, engine, user_id, sku_id, qty, amount_cent, status)"
-                + " VALUES ('n', 'r2', 'g2', 'tcc', 1, 1, 1, 500, 'PENDING')");
+        Sql.update(orders,
+                "INSERT INTO orders (order_no, request_id, gid, engine, user_id, sku_id, qty, amount_cent, status)"
+                        + " VALUES ('n', 'r2', 'g2', 'tcc', 1, 1, 1, 500, 'PENDING')");
 
         assertThat(failed(verify(), Check.Section.SAFETY)).isEqualTo(Map.of(Check.RESERVATIONS_LEFT, 1L));
     }
@@ -249,7 +255,8 @@ class VerifierIT {
         sold("g1", 2);
 
         Findings findings = verify();
-        assertThat(failed(findings, Check.Section.DETAILS)).isEqualTo(Map.of(Check.DOUBLE_EFFECTS, 1L, Check.MISDELIVERED, 2L));
+        assertThat(failed(findings, Check.Section.DETAILS))
+                .isEqualTo(Map.of(Check.DOUBLE_EFFECTS, 1L, Check.MISDELIVERED, 2L));
     }
 
     @Test
@@ -274,8 +281,9 @@ class VerifierIT {
     @Test
     void goodsThatAreStillHeldAreLeft() throws Exception {
         Sql.update(stock, "UPDATE stock.sku SET available = available - 2, frozen = 2");
-        Sql.update(stock, "INSERT INTO stock.effect_log (gid, branch_id, op, engine, sku_id, d_available, d_frozen, d_sold)"
-                + " VALUES ('g2', '02', 'TRY', 'tcc', 1, -2, 2, 0)");
+        Sql.update(stock,
+                "INSERT INTO stock.effect_log (gid, branch_id, op, engine, sku_id, d_available, d_frozen, d_sold)"
+                        + " VALUES ('g2', '02', 'TRY', 'tcc', 1, -2, 2, 0)");
         Sql.update(stock, "INSERT INTO stock.reservation (gid, branch_id, order_no, sku_id, qty, state, engine)"
                 + " VALUES ('g2', '02', 'r2', 1, 2, 'TRIED', 'tcc')");
 
@@ -335,7 +343,8 @@ class VerifierIT {
     @Test
     void anOrderRowThatIsNotWhatTheClientAskedForIsMisordered() throws Exception {
         for (String change : List.of("user_id = 2", "sku_id = 2", "qty = 2", "amount_cent = 501", "coupon_id = 'c1'")) {
-            Sql.update(orders, "UPDATE orders SET user_id = 1, sku_id = 1, qty = 1, amount_cent = 500, coupon_id = NULL");
+            Sql.update(orders,
+                    "UPDATE orders SET user_id = 1, sku_id = 1, qty = 1, amount_cent = 500, coupon_id = NULL");
             Sql.update(orders, "UPDATE orders SET " + change);
 
             assertThat(verify().violations()).as(change).contains("misordered=1, allowed: 0");
@@ -477,8 +486,9 @@ class VerifierIT {
 
     private static void sold(String gid, int qty) throws SQLException {
         Sql.update(stock, "UPDATE stock.sku SET available = available - " + qty + ", sold = sold + " + qty);
-        Sql.update(stock, "INSERT INTO stock.effect_log (gid, branch_id, op, engine, sku_id, d_available, d_frozen, d_sold)"
-                + " VALUES ('" + gid + "', '02', 'ACTION', 'saga', 1, " + -qty + ", 0, " + qty + ")");
+        Sql.update(stock,
+                "INSERT INTO stock.effect_log (gid, branch_id, op, engine, sku_id, d_available, d_frozen, d_sold)"
+                        + " VALUES ('" + gid + "', '02', 'ACTION', 'saga', 1, " + -qty + ", 0, " + qty + ")");
     }
 
     private static void paid(String gid, long amountCent) throws SQLException {
@@ -487,9 +497,11 @@ class VerifierIT {
     }
 
     private static void move(String gid, String account, long cent) throws SQLException {
-        Sql.update(pay, "UPDATE account SET available_cent = available_cent + " + cent + " WHERE account_id = '" + account
-                + "'");
-        Sql.update(pay, "INSERT INTO ledger (gid, branch_id, op, engine, account_id, d_available, d_frozen) VALUES ('" + gid
-                + "', '03', 'ACTION', 'saga', '" + account + "', " + cent + ", 0)");
+        Sql.update(pay,
+                "UPDATE account SET available_cent = available_cent + " + cent + " WHERE account_id = '" + account
+                        + "'");
+        Sql.update(pay,
+                "INSERT INTO ledger (gid, branch_id, op, engine, account_id, d_available, d_frozen) VALUES ('" + gid
+                        + "', '03', 'ACTION', 'saga', '" + account + "', " + cent + ", 0)");
     }
 }

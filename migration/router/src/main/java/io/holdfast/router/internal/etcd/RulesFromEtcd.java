@@ -285,7 +285,8 @@ public final class RulesFromEtcd {
 
         private boolean append(String reason) {
             return table.enter(latestRevision,
-                    Change.ofEtcd(Origin.CHECKPOINT, table.document(latestRevision), reason, position.text(), value.fingerprint()));
+                    Change.ofEtcd(Origin.CHECKPOINT, table.document(latestRevision), reason, position.text(),
+                            value.fingerprint()));
         }
     }
 
