@@ -255,6 +255,8 @@ final class Node {
         String failure = failureOf(running);
         if (failure != null) {
             // The engine can acknowledge nothing any more, so there is no reason to wait.
+            // Logged now, because closing may hang on the same disk.
+            LOG.atError().addKeyValue("why", failure).log("the engine failed");
             throw new EngineFailedException(failure);
         }
         discovery.deregister();

@@ -222,6 +222,9 @@ public final class ServerCommand implements Callable<Integer> {
         } catch (InvalidSettingsException | Node.MissingSettingsException e) {
             return complain(USAGE, e.getMessage());
         } catch (Node.EngineFailedException e) {
+            for (Throwable closing : e.getSuppressed()) {
+                LOG.atError().setCause(closing).log("the server did not close cleanly");
+            }
             return complain(FAILED, e.getMessage());
         } catch (Exception e) {
             LOG.atError().setCause(e).log("the server failed");

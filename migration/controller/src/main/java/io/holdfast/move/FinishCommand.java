@@ -226,7 +226,7 @@ final class FinishCommand implements Callable<Integer> {
                 + ". Confirm each migrated or retired flow with --moved FLOW");
     }
 
-    /** Checks repeatedly that nothing is unfinished and nothing has begun recently. */
+    /** Checks repeatedly that nothing is unfinished, and then that nothing has begun recently. */
     private void requireIdle(Context context, UpstreamSettings source, Duration silence)
             throws EngineException, InterruptedException {
         String engine = context.settings().describe(source);
@@ -239,12 +239,11 @@ final class FinishCommand implements Callable<Integer> {
                 missing.add(engine + " has " + left + " unfinished transactions: holdfast migrate takeover");
                 return;
             }
-            Set<String> flows = new LastBegun(context.transactions(source)).flowsWithin(silence);
-            if (!flows.isEmpty()) {
-                missing.add("these flows started transactions on " + engine + " in the last " + quiet + ": "
-                        + String.join("; ", flows));
-                return;
-            }
+        }
+        Set<String> flows = new LastBegun(context.transactions(source)).flowsWithin(silence);
+        if (!flows.isEmpty()) {
+            missing.add("these flows started transactions on " + engine + " in the last " + quiet + ": "
+                    + String.join("; ", flows));
         }
     }
 }

@@ -6,12 +6,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 class WaitingCallsTest {
 
-    private final WaitingCalls waiting = new WaitingCalls(() -> {
-    });
+    private final AtomicInteger passes = new AtomicInteger();
+    private final WaitingCalls waiting = new WaitingCalls(passes::incrementAndGet);
     private final Semaphore slots = new Semaphore(0);
     private final List<String> started = new CopyOnWriteArrayList<>();
 
@@ -22,6 +23,9 @@ class WaitingCallsTest {
         }
         start(50);
         waiting.add(new Call("quiet", slots, started));
+        // A sweep may be in the middle of a pass, which does not know the new call.
+        int before = passes.get();
+        eventually(() -> passes.get() >= before + 2);
         start(51);
 
         assertThat(started.indexOf("quiet")).isBetween(50, 51);

@@ -42,12 +42,13 @@ public final class ConfigLoader {
     private final Map<Setting, List<String>> settings = new EnumMap<>(Setting.class);
 
     private ConfigLoader(Map<Setting, YamlField> file, Map<Setting, List<String>> options) {
-        file.forEach(this::put);
-        options.forEach((setting, values) -> put(setting, YamlField.of(setting.instead(), setting.key(), values)));
+        fields.putAll(file);
+        options.forEach((setting, values) -> fields.put(setting, YamlField.of(setting.instead(), setting.key(), values)));
         // A token or token file from the command line replaces both of those in the file.
         if (options.containsKey(Setting.TOKEN) != options.containsKey(Setting.TOKEN_FILE)) {
-            settings.remove(options.containsKey(Setting.TOKEN) ? Setting.TOKEN_FILE : Setting.TOKEN);
+            fields.remove(options.containsKey(Setting.TOKEN) ? Setting.TOKEN_FILE : Setting.TOKEN);
         }
+        fields.forEach(this::put);
     }
 
     private void put(Setting setting, YamlField field) {
@@ -57,7 +58,6 @@ public final class ConfigLoader {
                 throw item.error("YAML reads " + item.text() + " as octal; remove the leading 0");
             }
         }
-        fields.put(setting, field);
         settings.put(setting, items.stream().map(YamlField::verbatim).toList());
     }
 

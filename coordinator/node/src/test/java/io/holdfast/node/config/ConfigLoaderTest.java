@@ -108,6 +108,11 @@ class ConfigLoaderTest {
     }
 
     @Test
+    void valueThatAnOptionReplacesIsNotChecked() throws IOException {
+        assertThat(load("data: \u201cCHANGE-ME\u201d\n", Map.of(Setting.DATA, List.of("given"))).data()).isEqualTo(Path.of("given"));
+    }
+
+    @Test
     void anEmptyFileIsAnError() {
         for (String text : List.of("", " \n", "# only a comment\n", "---\n")) {
             assertThatThrownBy(() -> load(text, Map.of())).isInstanceOf(ConfigException.class)

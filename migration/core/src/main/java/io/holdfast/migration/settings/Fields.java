@@ -40,13 +40,13 @@ final class Fields {
 
     /** Rejects the characters that word processors substitute, because a name that contains one never matches. */
     static String plain(YamlField field) {
-        Matcher pasted = TYPOGRAPHIC.matcher(field.text());
+        Matcher pasted = TYPOGRAPHIC.matcher(field.freeText());
         if (pasted.find()) {
             throw field.error(String.format(Locale.ROOT,
                     "contains an invisible or typographic character (U+%04X); allowed: plain text",
                     pasted.group().codePointAt(0)));
         }
-        return field.text();
+        return field.freeText();
     }
 
     static int count(YamlField map, String key, int otherwise) {

@@ -101,7 +101,7 @@ public final class MoveFile {
         List<UpstreamSettings> upstreams = new ArrayList<>(List.of(old, fresh));
         for (YamlField other : all.at("upstreams").list()) {
             other.withKeys("name", "kind", "type", "engine", "flows", "grpc", "ca", "tokenEnv");
-            String name = other.required("name").text();
+            String name = other.required("name").freeText();
             if (upstreams.stream().anyMatch(upstream -> upstream.name().equals(name))) {
                 throw other.at("name").error("repeats \"" + name + "\"; allowed: distinct names");
             }

@@ -38,6 +38,11 @@ class MoveFileTest {
         assertThat(settings.after(Step.parse("drain"))).isNull();
     }
 
+    @Test
+    void fullWidthSpaceAfterANameIsIgnored() {
+        assertThat(MoveFile.parse("move.yaml", LEAST.replace("order-service", "order-service\u3000")).service()).isEqualTo("order-service");
+    }
+
     /** Clients of dtm are configured with the longer address. */
     @Test
     void theAddressOfAClientWillDo() {

@@ -16,6 +16,10 @@ final class TransactionFields {
         if (transaction.path("incident").asBoolean()) {
             return "incident";
         }
+        if (!transaction.has("types")) {
+            // During a rolling upgrade, the leader may still run a7d6b17a.
+            return Fields.text(transaction, "kind");
+        }
         return transaction.path("types").isEmpty() ? Fields.NOTHING : Fields.joined(transaction.path("types"), "+");
     }
 
