@@ -43,7 +43,8 @@ public final class ConfigLoader {
 
     private ConfigLoader(Map<Setting, YamlField> file, Map<Setting, List<String>> options) {
         fields.putAll(file);
-        options.forEach((setting, values) -> fields.put(setting, YamlField.of(setting.instead(), setting.key(), values)));
+        options.forEach(
+                (setting, values) -> fields.put(setting, YamlField.of(setting.instead(), setting.key(), values)));
         // A token or token file from the command line replaces both of those in the file.
         if (options.containsKey(Setting.TOKEN) != options.containsKey(Setting.TOKEN_FILE)) {
             fields.remove(options.containsKey(Setting.TOKEN) ? Setting.TOKEN_FILE : Setting.TOKEN);

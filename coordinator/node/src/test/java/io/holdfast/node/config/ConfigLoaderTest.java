@@ -109,7 +109,8 @@ class ConfigLoaderTest {
 
     @Test
     void valueThatAnOptionReplacesIsNotChecked() throws IOException {
-        assertThat(load("data: \u201cCHANGE-ME\u201d\n", Map.of(Setting.DATA, List.of("given"))).data()).isEqualTo(Path.of("given"));
+        assertThat(load("data: \u201cCHANGE-ME\u201d\n", Map.of(Setting.DATA, List.of("given"))).data())
+                .isEqualTo(Path.of("given"));
     }
 
     @Test

@@ -40,7 +40,8 @@ class MoveFileTest {
 
     @Test
     void fullWidthSpaceAfterANameIsIgnored() {
-        assertThat(MoveFile.parse("move.yaml", LEAST.replace("order-service", "order-service\u3000")).service()).isEqualTo("order-service");
+        assertThat(MoveFile.parse("move.yaml", LEAST.replace("order-service", "order-service\u3000")).service())
+                .isEqualTo("order-service");
     }
 
     /** Clients of dtm are configured with the longer address. */
