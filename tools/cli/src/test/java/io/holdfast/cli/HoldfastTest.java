@@ -36,7 +36,7 @@ class HoldfastTest {
     void unknownCommandIsAUsageErrorThatListsTheCommands() {
         assertThat(run("nonsense")).isEqualTo(2);
         assertThat(err.toString()).contains("unknown command 'nonsense'",
-                "Commands: server, log, store, audit, tx, cluster, members, nodes, participants, locks, topics, tenants, doctor, migrate, move, route, seata, worker, check-participant, demo, bench, sim, test, install-libraries, release, completion",
+                "Commands: server, log, store, audit, tx, cluster, members, nodes, participants, locks, topics, tenants, doctor, migrate, route, seata, worker, check-participant, demo, bench, sim, test, install-libraries, release, completion",
                 "Help: holdfast --help");
     }
 
