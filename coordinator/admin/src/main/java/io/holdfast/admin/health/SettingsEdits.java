@@ -1,6 +1,7 @@
 package io.holdfast.admin.health;
 
 import io.holdfast.admission.settings.FlowRule;
+import io.holdfast.admission.settings.FlowRuleSection;
 import io.holdfast.admission.settings.NamedToken;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -63,17 +64,10 @@ final class SettingsEdits {
                 .then("yq", "-i", selected + ".count = env(LIMIT)").variable("SETTINGS_FILE")).orElse(null);
     }
 
-    /** Selects by name, because other edits change the positions. */
     private static Optional<String> select(FlowRule rule) {
-        boolean isAny = rule.resource().equals(FlowRule.ANY_RESOURCE);
-        if (!PLAIN_NAME.matcher(rule.limitApp() + (isAny ? "" : rule.resource())).matches()) {
-            return Optional.empty();
-        }
-        // In a comparison, yq treats * as a wildcard.
-        String resource = isAny ? "(.resource | test(\"^[*]$\"))" : ".resource == \"" + rule.resource() + "\"";
-        return Optional.of("(.flow-rules[] | select(" + resource + " and (.limitApp // \"default\") == \""
-                + rule.limitApp() + "\" and (.grade // 1 | tostring | test(\"(?i)" + rule.grade() + "|"
-                + (rule.grade() == FlowRule.Grade.QPS ? 1 : 0) + "\"))))");
+        return PLAIN_NAME.matcher(rule.limitApp() + (rule.token() == null ? "" : rule.resource())).matches()
+                ? Optional.of(FlowRuleSection.yqSelector(rule))
+                : Optional.empty();
     }
 
     /** The user names the file: a node's own copy is usually deployed from somewhere else. */

@@ -71,7 +71,7 @@ final class RuleTable {
         Set<String> others = new HashSet<>(settings.tenants());
         others.add(NO_TENANT);
         for (FlowRule sibling : settings.flowRules()) {
-            if (sibling.resource().equals(rule.resource()) && sibling.grade() == rule.grade()) {
+            if (sibling.isSiblingOf(rule)) {
                 others.remove(sibling.limitApp());
             }
         }
@@ -79,10 +79,9 @@ final class RuleTable {
     }
 
     private static Limiter newLimiter(FlowRule rule, Scope scope, UnfinishedCounts counts, long nowNanos) {
-        String token = rule.resource().equals(FlowRule.ANY_RESOURCE) ? null : rule.resource();
         return switch (rule.grade()) {
             case QPS -> new RateLimiter(nowNanos);
-            case THREAD -> new UnfinishedLimiter(() -> counts.count(token, scope.tenant()));
+            case THREAD -> new UnfinishedLimiter(() -> counts.limitedBy(rule, scope.tenant()));
         };
     }
 

@@ -3,6 +3,7 @@ package io.holdfast.admission.settings;
 import io.holdfast.auth.Principal;
 import java.util.Set;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A limit on new transactions, with Sentinel's field names.
@@ -45,6 +46,16 @@ public record FlowRule(String resource, String limitApp, Grade grade, double cou
     /** Whether {@link #limitApp} can match a transaction. */
     public boolean namesTenant(Set<String> tenants) {
         return limitApp.equals(DEFAULT_APP) || limitApp.equals(OTHER_APP) || tenants.contains(limitApp);
+    }
+
+    /** The name of the token that the rule limits; null for all. */
+    public @Nullable String token() {
+        return resource.equals(ANY_RESOURCE) ? null : resource;
+    }
+
+    /** Whether the rules limit the same thing, each for its own {@link #limitApp}. */
+    public boolean isSiblingOf(FlowRule other) {
+        return resource.equals(other.resource) && grade == other.grade;
     }
 
     /** Returns the name, which is unique within a document. */

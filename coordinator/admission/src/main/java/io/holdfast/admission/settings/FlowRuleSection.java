@@ -13,7 +13,7 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /** Reads {@code flow-rules}, with Sentinel's defaults. */
-record FlowRuleSection(Set<String> tenants, Predicate<String> isCaller, Diagnostics diagnostics) {
+public record FlowRuleSection(Set<String> tenants, Predicate<String> isCaller, Diagnostics diagnostics) {
 
     private static final int DEFAULT_WARM_UP_SECONDS = 10;
     private static final int DEFAULT_QUEUEING_MILLIS = 500;
@@ -70,6 +70,19 @@ record FlowRuleSection(Set<String> tenants, Predicate<String> isCaller, Diagnost
         return List.of(rule.resource(), other.resource()).contains(FlowRule.ANY_RESOURCE)
                 && (rule.limitApp().equals(other.limitApp()) || apps.contains(FlowRule.DEFAULT_APP)
                         || apps.contains(FlowRule.OTHER_APP));
+    }
+
+    /**
+     * A yq expression for the entries that define a rule. It selects by the parts of the name, because other edits change the positions.
+     *
+     * @param rule its names must need no escaping
+     */
+    public static String yqSelector(FlowRule rule) {
+        // In a comparison, yq treats * as a wildcard.
+        String resource = rule.token() == null ? "(.resource | test(\"^[*]$\"))" : ".resource == \"" + rule.resource() + "\"";
+        return "(.flow-rules[] | select(" + resource + " and (.limitApp // \"default\") == \""
+                + rule.limitApp() + "\" and (.grade // 1 | tostring | test(\"(?i)" + rule.grade() + "|"
+                + rule.grade().ordinal() + "\"))))";
     }
 
     private FlowRule rule(YamlField entry) {

@@ -1,5 +1,6 @@
 package io.holdfast.admission.tenant;
 
+import io.holdfast.admission.settings.FlowRule;
 import io.holdfast.api.internal.TenantNames;
 import io.holdfast.auth.Principal;
 import io.holdfast.core.Transaction;
@@ -38,6 +39,11 @@ public final class UnfinishedCounts {
     public int count(@Nullable String service, @Nullable String tenant) {
         Row row = service == null ? table.all : table.byService.get(service);
         return row == null ? 0 : row.count(tenant);
+    }
+
+    /** The transactions that count against a rule, for a tenant as in {@link #count}. */
+    public int limitedBy(FlowRule rule, @Nullable String tenant) {
+        return count(rule.token(), tenant);
     }
 
     /** Returns a listener that counts for these tenants. The previous counts apply until it has recounted. */
