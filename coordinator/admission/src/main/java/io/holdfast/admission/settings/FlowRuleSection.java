@@ -79,7 +79,9 @@ public record FlowRuleSection(Set<String> tenants, Predicate<String> isCaller, D
      */
     public static String yqSelector(FlowRule rule) {
         // In a comparison, yq treats * as a wildcard.
-        String resource = rule.token() == null ? "(.resource | test(\"^[*]$\"))" : ".resource == \"" + rule.resource() + "\"";
+        String resource = rule.token() == null
+                ? "(.resource | test(\"^[*]$\"))"
+                : ".resource == \"" + rule.resource() + "\"";
         return "(.flow-rules[] | select(" + resource + " and (.limitApp // \"default\") == \""
                 + rule.limitApp() + "\" and (.grade // 1 | tostring | test(\"(?i)" + rule.grade() + "|"
                 + rule.grade().ordinal() + "\"))))";

@@ -78,7 +78,8 @@ public final class TenantEndpoints {
 
     private static ObjectNode rule(RuleUsage usage, @Nullable String callerTenant) {
         FlowRule rule = usage.rule();
-        ObjectNode json = Answers.object().put("name", rule.name()).setAll(Answers.JSON.<ObjectNode>valueToTree(rule).removeNulls());
+        ObjectNode json = Answers.object().put("name", rule.name())
+                .setAll(Answers.JSON.<ObjectNode>valueToTree(rule).removeNulls());
         List<RuleUsage.Scope> visible = usage.scopes().stream()
                 .filter(scope -> callerTenant == null || callerTenant.equals(scope.tenant())).sorted(BUSIEST_FIRST)
                 .toList();

@@ -33,7 +33,8 @@ class ServerClassPathIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"holdfast-node", "holdfast-proxy", "holdfast-router", "holdfast-move", "postgresql", "mariadb-java-client"})
+    @ValueSource(strings = {"holdfast-node", "holdfast-proxy", "holdfast-router", "holdfast-move", "postgresql",
+            "mariadb-java-client"})
     void productionJarIsOnTheServerClassPathOnce(String artifact) throws IOException {
         assertThat(fileNames(".")).filteredOn(name -> name.startsWith(artifact)).hasSize(1);
     }
