@@ -87,8 +87,10 @@ class RollingUpgradeIT {
             for (int round = 0; round < rounds.get(); round++) {
                 kinds.verify("r" + round);
             }
-            shop.verify();
+            // The last messages can finish only while the shop runs, and its verification ends it.
+            shop.startShop(0);
             crowd.settle();
+            shop.verify();
             List<String> violations = crowd.violations();
             System.out.println("UPGRADE: acknowledged=" + crowd.acknowledged() + " rounds=" + rounds.get()
                     + " orders=" + shop.orders() + " violations=" + violations.size());
