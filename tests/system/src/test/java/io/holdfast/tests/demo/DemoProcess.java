@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.holdfast.cli.Holdfast;
+import io.holdfast.testkit.server.StartupCache;
 import io.holdfast.tests.process.ServerProcess;
-import io.holdfast.tests.process.StartupCache;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,9 +19,8 @@ import java.util.regex.Pattern;
 /** {@code holdfast demo} in a JVM of its own, with the class path and the flags of the launcher, in a directory of its own. */
 final class DemoProcess {
     /** As the launcher's; the services get them from the demo. */
-    private static final List<String> JVM_FLAGS = List.of("--enable-native-access=ALL-UNNAMED",
-            "--sun-misc-unsafe-memory-access=allow", "-XX:+ExitOnOutOfMemoryError", "-XX:+UseSerialGC",
-            "-XX:+UseCompactObjectHeaders", "-XX:-UsePerfData", "-Xmx512m");
+    private static final List<String> JVM_FLAGS = List.of("-XX:+ExitOnOutOfMemoryError", "-XX:-UsePerfData",
+            "-Xmx512m");
 
     private final Path directory;
     private final Process process;
@@ -54,7 +53,7 @@ final class DemoProcess {
         List<String> command = new ArrayList<>(wrapper);
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(JVM_FLAGS);
-        command.addAll(StartupCache.options(ServerProcess.classPath(), JVM_FLAGS));
+        command.addAll(StartupCache.options(ServerProcess.classPath()));
         command.addAll(List.of("-Djava.io.tmpdir=" + temporary, "-cp", ServerProcess.classPathWithTools(),
                 Holdfast.class.getName(), "demo", "--report=" + directory.resolve("report.json")));
         command.addAll(List.of(options));

@@ -3,7 +3,7 @@ package io.holdfast.tests.dtm;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.components.Python;
-import io.holdfast.testkit.component.Components;
+import io.holdfast.testkit.component.Go;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,19 +29,16 @@ public record ClientProgram(Path place) {
 
     /** Builds the command {@code ./NAME} from {@code NAME.go} and the modules that {@code MODULES.go.mod} lists. */
     void buildGo(String name, String modules) throws Exception {
-        Components.require("install Go 1.27 or newer", "go");
         copy(name + ".go", "main.go");
         copy(modules + ".go.mod", "go.mod");
         copy(modules + ".go.sum", "go.sum");
-        run(new ProcessBuilder("go", "build", "-o", name, "."));
+        run(Go.build("-o", name, "."));
     }
 
     /** Builds the Go module in a directory, and returns the executable, which has the name of the directory. */
     public Path buildGoModule(Path module) throws Exception {
-        Components.require("install Go 1.27 or newer", "go");
         Path executable = place.resolve(module.getFileName().toString());
-        run(new ProcessBuilder("go", "build", "-C", module.toString(), "-buildvcs=false", "-o", executable.toString(),
-                "."));
+        run(Go.build("-C", module.toString(), "-o", executable.toString(), "."));
         return executable;
     }
 

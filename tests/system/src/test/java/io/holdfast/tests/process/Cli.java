@@ -1,6 +1,7 @@
 package io.holdfast.tests.process;
 
 import io.holdfast.cli.Holdfast;
+import io.holdfast.testkit.server.StartupCache;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.charset.StandardCharsets;
@@ -46,10 +47,10 @@ public final class Cli {
     /** Starts one, to be ended by the caller. */
     public Process start(Path out, Path err, String... arguments) throws IOException {
         List<String> command = new ArrayList<>(
-                List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow", "-Xmx256m",
-                        "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-cp", ServerProcess.classPath(),
-                        Holdfast.class.getName()));
+                List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString()));
+        command.addAll(StartupCache.options(ServerProcess.classPath()));
+        command.addAll(List.of("-Xmx256m", "-XX:TieredStopAtLevel=1", "-cp", ServerProcess.classPath(),
+                Holdfast.class.getName()));
         command.addAll(List.of(arguments));
         return new ProcessBuilder(command).redirectOutput(out.toFile()).redirectError(err.toFile())
                 .redirectInput(Redirect.from(Path.of("/dev/null").toFile())).start();

@@ -1,6 +1,7 @@
 package io.holdfast.tests.process;
 
 import io.holdfast.cli.Holdfast;
+import io.holdfast.testkit.server.StartupCache;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.ProcessBuilder.Redirect;
@@ -119,7 +120,7 @@ public final class ServerProcess implements AutoCloseable {
     /** With which a JVM starts as fast as those of this class. */
     static List<String> startupFlags() throws IOException {
         List<String> flags = new ArrayList<>(JVM_FLAGS);
-        flags.addAll(StartupCache.options(classPath(), JVM_FLAGS));
+        flags.addAll(StartupCache.options(classPath()));
         return flags;
     }
 

@@ -1,5 +1,6 @@
 package io.holdfast.conformance.dtmcli;
 
+import io.holdfast.testkit.server.StartupCache;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -67,10 +68,10 @@ final class HoldfastProcess implements AutoCloseable {
     /** Starts any command of the packaged program. */
     static Process command(Path log, String... arguments) throws IOException {
         List<String> command = new ArrayList<>(
-                List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow", "-Xmx256m",
-                        "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-cp", libraries().resolve("*").toString(),
-                        "io.holdfast.cli.Holdfast"));
+                List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString()));
+        String classPath = libraries().resolve("*").toString();
+        command.addAll(StartupCache.options(classPath));
+        command.addAll(List.of("-Xmx256m", "-XX:TieredStopAtLevel=1", "-cp", classPath, "io.holdfast.cli.Holdfast"));
         command.addAll(List.of(arguments));
         return new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile()).start();
     }

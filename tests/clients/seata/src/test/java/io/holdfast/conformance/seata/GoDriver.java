@@ -2,7 +2,7 @@ package io.holdfast.conformance.seata;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.holdfast.testkit.component.Components;
+import io.holdfast.testkit.component.Go;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,10 +33,9 @@ enum GoDriver {
     }
 
     private void build() throws Exception {
-        Components.require("install Go 1.27 or newer", "go");
         Path log = Workspace.newLog("go");
         Process go = Workspace.start(
-                new ProcessBuilder("go", "build", "-modfile=" + modules, "-buildvcs=false", "-o", executable.toString())
+                Go.build("-modfile=" + modules, "-o", executable.toString())
                         .directory(Workspace.DRIVER.resolveSibling("go").toFile()).redirectErrorStream(true)
                         .redirectOutput(log.toFile()));
         assertThat(go.waitFor()).as("the exit code of Go; see %s", log).isZero();

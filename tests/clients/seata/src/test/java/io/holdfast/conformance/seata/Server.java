@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.holdfast.components.FreePort;
 import io.holdfast.testkit.component.OwnSite;
+import io.holdfast.testkit.server.StartupCache;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -94,8 +95,11 @@ final class Server implements Endpoint, AutoCloseable {
     }
 
     private Process run(Path output, String... arguments) throws IOException {
-        List<String> command = new ArrayList<>(
-                List.of("-cp", release.classPath(), "io.holdfast.cli.Holdfast"));
+        List<String> command = new ArrayList<>();
+        if (release.equals(Release.CURRENT) && !Workspace.HAS_CUSTOM_JVM_OPTIONS) {
+            command.addAll(StartupCache.options(release.classPath()));
+        }
+        command.addAll(List.of("-cp", release.classPath(), "io.holdfast.cli.Holdfast"));
         command.addAll(List.of(arguments));
         return Workspace.start(Workspace.java(command).redirectErrorStream(true).redirectOutput(output.toFile()));
     }

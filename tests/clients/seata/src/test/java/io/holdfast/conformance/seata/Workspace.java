@@ -18,6 +18,7 @@ final class Workspace {
             .getProperty("holdfast.jvmOptions", "-Xmx384m -XX:+UseSerialGC -XX:TieredStopAtLevel=1").split(" ", -1));
     private static final AtomicInteger LOGS = new AtomicInteger();
 
+    static final boolean HAS_CUSTOM_JVM_OPTIONS = System.getProperty("holdfast.jvmOptions") != null;
     static final Path DRIVER = MODULE.resolve("src/test/driver");
     static final Path BUILD = MODULE.resolve(TARGET);
     static final Path SERVER_LIBRARIES = ROOT.resolve("tools/cli").resolve(TARGET).resolve("holdfast/lib");
