@@ -208,7 +208,7 @@ public record Notice(Type type, List<String> subjects) {
         UPDATE_FENCES(Severity.WARNING,
                 "A call can still be running. Begin each repair by changing its fence row in the same database "
                         + "transaction, and continue only if that has changed a row: in tcc_fence_log from status 1 to 2 "
-                        + "(confirmed) or 3 (cancelled), in saga_fence from DONE to COMPENSATED"),
+                        + "(confirmed) or 3 (cancelled), or in your own fence table for a Saga step"),
         INSTANCES_CONTINUE(Severity.WARNING,
                 "An instance that is only frozen or disconnected can still write, prepare or complete these branches "
                         + "after the settlement. Kill it and end its database sessions before you check the data"),
