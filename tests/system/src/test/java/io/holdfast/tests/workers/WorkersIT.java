@@ -183,8 +183,12 @@ class WorkersIT {
                     while (!over.get()) {
                         String gid = "g" + number.incrementAndGet();
                         try {
-                            begin(wire, gid, participant.url());
-                            decide(wire, gid);
+                            // The load exceeds what even eight workers can deliver, so the server may refuse a begin.
+                            Answer begun = wire.post("transactions", TWO_BRANCHES.formatted(gid, participant.url()));
+                            if (begun.status() != 429) {
+                                assertThat(begun.status()).as("%s", begun).isEqualTo(201);
+                                decide(wire, gid);
+                            }
                         } catch (IOException | AssertionError e) {
                             problems.add(gid + ": " + e);
                         } catch (InterruptedException e) {
