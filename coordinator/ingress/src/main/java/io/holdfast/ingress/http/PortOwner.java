@@ -74,7 +74,7 @@ public final class PortOwner {
                 }
             }
         }
-        return "A process of another user";
+        return "Another process";
     }
 
     private static boolean holds(Path process, Path socket) {
@@ -91,6 +91,7 @@ public final class PortOwner {
     }
 
     private static String range() throws IOException {
-        return Files.readString(PROC.resolve("sys/net/ipv4/ip_local_port_range")).strip().replaceAll("\\s+", " to ");
+        // Files.readString begins with a read of one byte, after which this file reports its end.
+        return Files.readAllLines(PROC.resolve("sys/net/ipv4/ip_local_port_range")).getFirst().replace("\t", " to ");
     }
 }

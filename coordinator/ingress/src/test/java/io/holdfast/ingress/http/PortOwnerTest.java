@@ -19,7 +19,7 @@ class PortOwnerTest {
                 Socket client = new Socket(server.getInetAddress(), server.getLocalPort())) {
             assertThat(PortOwner.describe(server.getLocalPort())).contains(SELF, "listens", "--port");
             assertThat(PortOwner.describe(client.getLocalPort())).contains(SELF, "connection",
-                    "net.ipv4.ip_local_reserved_ports");
+                    "net.ipv4.ip_local_reserved_ports").containsPattern("port range is \\d+ to \\d+");
             free = server.getLocalPort();
         }
         assertThat(PortOwner.describe(free)).isEmpty();
