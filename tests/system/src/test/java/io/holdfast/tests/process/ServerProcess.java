@@ -34,7 +34,8 @@ public final class ServerProcess implements AutoCloseable {
             "-XX:+UseCompactObjectHeaders"),
             Stream.of(System.getProperty("holdfast.serverFlags", "").split(" ")).filter(flag -> !flag.isEmpty()))
             .toList();
-    private static final Duration START_LIMIT = Duration.ofSeconds(60);
+    /** An earlier release has no start-up cache, and three of its nodes can take over a minute on a busy machine. */
+    private static final Duration START_LIMIT = Duration.ofMinutes(3);
     private static final Duration END_LIMIT = Duration.ofSeconds(30);
     private static final int SHOWN_CHARS = 6_000;
     private static final Set<Process> ALIVE = ConcurrentHashMap.newKeySet();
