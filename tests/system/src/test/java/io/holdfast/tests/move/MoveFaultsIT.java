@@ -224,16 +224,18 @@ class MoveFaultsIT {
 
     @Test
     void aSlowNewSideIsSentBack() throws Exception {
+        // The gate needs 20 requests in a window, and a delay well above the old engine's latency on a busy machine.
         try (MovingShop shop = new MovingShop(directory, SETTINGS.replace("slow: 100%", "slow: 60%")
+                .replace("window: 2s", "window: 15s")
                 .replace("by hand", "auto").replace("0%: 1ms", "0%: 1ms, 50%: 1h"))) {
             shop.open(2);
             shop.awaitStatus("50%");
             awaitOrders(shop, 200);
-            shop.slowMillis = 100;
+            shop.slowMillis = 400;
             long slow = System.nanoTime();
             shop.awaitStatus("all traffic on the old engine");
             System.out.println("MOVE: slow new side: back after "
-                    + TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - slow) + " ms, window 2000 ms");
+                    + TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - slow) + " ms, window 15000 ms");
             assertThat(shop.value("select reason from holdfast_rules order by revision desc limit 1"))
                     .contains("p95 latency");
             shop.slowMillis = 0;
