@@ -144,16 +144,17 @@ public final class MemberEndpoints {
                     if (!found.node().equals(added.id())) {
                         return "the node at " + added.api() + " is " + found.node() + ", not " + added.id();
                     }
+                    if (found.standing().hasLog() && !found.group().equals(group)) {
+                        return added.id() + " belongs to cluster " + found.group() + ", not to " + group
+                                + ": start it with an empty data directory and this cluster's members";
+                    }
                     if (found.standing() == Standing.APPLICANT) {
-                        return found.group().equals(group)
-                                ? ""
-                                : added.id() + " belongs to cluster " + found.group() + ", not to " + group
-                                        + ": start it with an empty data directory and this cluster's members";
+                        return "";
                     }
                     // A node that has just begun its log considers itself a member until the log lists the members.
                     problem = found.standing().hasLog()
-                            ? added.id()
-                                    + " belongs to another cluster: a new node must start with an empty data directory"
+                            ? added.id() + " is not an applicant yet: repeat the command once it has started. If it was"
+                                    + " a member before, start it with an empty data directory"
                             : added.id() + " has no log yet: see its log output for the reason";
                 } catch (IOException e) {
                     return added.id() + " does not respond at " + added.api()

@@ -185,11 +185,21 @@ class MemberEndpointsTest {
     }
 
     @Test
-    void anApplicantOfAnotherGroupIsNotAdded() {
+    @Tag("extended")
+    void nodeThatIsStillStartingIsNotCalledForeign() {
+        joins(node, "n1", Standing.MEMBER);
+        joins(other, "n3", Standing.MEMBER);
+        assertError(add("n3", other.server.url()), 409, "member_unreachable", "n3 is not an applicant yet", "repeat");
+        assertThat(orders).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"APPLICANT", "MEMBER"})
+    void nodeOfAnotherGroupIsNotAdded(Standing standing) {
         joins(node, "n1", Standing.MEMBER);
         GroupId own = group;
         group = GroupId.random();
-        joins(other, "n3", Standing.APPLICANT);
+        joins(other, "n3", standing);
         assertError(add("n3", other.server.url()), 409, "member_unreachable", "n3 belongs to cluster " + group,
                 "not to " + own);
         assertThat(orders).isEmpty();

@@ -62,6 +62,8 @@ class MembersIT {
     /** Starts the next spare node, adds it, and waits until the others know. */
     private int grow(ServerGroup group, List<Integer> members) throws Exception {
         int number = group.startSpare(members);
+        Eventually.holds("it waits to be added", Duration.ofMinutes(3),
+                () -> group.standing(number).equals("applicant"));
         HttpResponse<String> answer = add(group, members.getFirst(), number);
         assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
         Eventually.holds("it knows that it is a member", LIMIT, () -> group.standing(number).equals("member"));
