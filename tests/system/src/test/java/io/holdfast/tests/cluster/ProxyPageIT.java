@@ -23,6 +23,8 @@ import io.holdfast.testkit.component.Components;
 import io.holdfast.testkit.tls.TestAuthority;
 import io.holdfast.tests.process.Eventually;
 import io.holdfast.tests.process.ServerProcess;
+import java.io.IOException;
+import java.lang.module.ModuleDescriptor.Version;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -86,14 +88,25 @@ class ProxyPageIT {
         server.close();
     }
 
+    private static Version nginxVersion() throws IOException {
+        Path nginx = Components.required("install nginx", "nginx");
+        String printed = new ProcessBuilder(nginx.toString(), "-v").start().errorReader().readAllAsString();
+        return Version.parse(Pattern.compile("\\d+(\\.\\d+)+").matcher(printed).results().findFirst().orElseThrow().group());
+    }
+
     @Test
     void nginx() throws Exception {
         Path config = place.resolve("nginx.conf");
         String user = System.getProperty("user.name").equals("root") ? "user root;\n" : "";
         String folders = Stream.of("client_body", "proxy", "fastcgi", "uwsgi", "scgi")
                 .map(module -> module + "_temp_path " + place.resolve(module) + ";\n").collect(Collectors.joining());
+        String site = block("nginx");
+        if (nginxVersion().compareTo(Version.parse("1.25.1")) < 0) {
+            // The page gives this form in a comment.
+            site = site.replace("http2 on;", "").replace("listen 443 ssl;", "listen 443 ssl http2;");
+        }
         Files.writeString(config, user + "pid " + place.resolve("pid") + ";\nevents {}\nhttp {\naccess_log off;\n"
-                + folders + block("nginx").replace("listen 443", "listen 127.0.0.1:" + port)
+                + folders + site.replace("listen 443", "listen 127.0.0.1:" + port)
                         .replaceAll("/etc/nginx/\\S+;", Matcher.quoteReplacement(certificate + ";"))
                 + "}\n");
         through("nginx", "-p", place.toString(), "-c", config.toString(), "-e", "stderr", "-g", "daemon off;");
