@@ -370,6 +370,17 @@ final class CoreAgent implements Agent {
                 : Long.MAX_VALUE;
     }
 
+    /** Applies the remaining durable entries without calling participants, so that the last snapshot covers the whole log. */
+    void finish() {
+        leadership = 0;
+        serving = false;
+        for (FromLog told = logAgent.takeDurable(); told != null; told = logAgent.takeDurable()) {
+            if (told instanceof FromLog.Batch batch) {
+                apply(batch);
+            }
+        }
+    }
+
     /** Fails everything that waits, because its outcome is unknown. Called by the agent's thread. */
     void stop(String why) {
         for (FromLog told = logAgent.takeDurable(); told != null; told = logAgent.takeDurable()) {

@@ -433,6 +433,9 @@ public final class Engine implements Coordinator, CallHistory, AutoCloseable {
         failed = true;
         dispatch.stop();
         logAgent.stop();
+        if (clean) {
+            coreAgent.finish();
+        }
         coreAgent.stop("the server is stopping: the outcome is unknown");
         dispatch.refuseWaiting();
         try {

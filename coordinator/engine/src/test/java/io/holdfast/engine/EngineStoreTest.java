@@ -216,6 +216,20 @@ class EngineStoreTest {
     }
 
     @Test
+    void cleanStopStoresEntriesThatTheCoreHadNotApplied() throws StorageException {
+        Rig rig = new Rig();
+        rig.begin("g", TCC, branch("a"));
+        CompletableFuture<Reply> decided = rig.engine.submit(decision("g", CONFIRM));
+        rig.logAgent().poll();
+
+        rig.engine.close();
+
+        assertThat(rig.store.snapshots.getLast().header().sequence()).isEqualTo(Rig.FIRST_ENTRIES + 2);
+        assertThat(decided.join()).isInstanceOf(Reply.Done.class);
+        assertThat(rig.calls).isEmpty();
+    }
+
+    @Test
     void bodiesThatASnapshotHasTakenAreStillSent() throws StorageException {
         Rig rig = rig(EngineOptions.DEFAULT.withSnapshots(snapshotEvery(1)));
         rig.script = call -> null;
