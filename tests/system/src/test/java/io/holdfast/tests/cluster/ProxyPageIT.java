@@ -91,7 +91,8 @@ class ProxyPageIT {
     private static Version nginxVersion() throws IOException {
         Path nginx = Components.required("install nginx", "nginx");
         String printed = new ProcessBuilder(nginx.toString(), "-v").start().errorReader().readAllAsString();
-        return Version.parse(Pattern.compile("\\d+(\\.\\d+)+").matcher(printed).results().findFirst().orElseThrow().group());
+        return Version
+                .parse(Pattern.compile("\\d+(\\.\\d+)+").matcher(printed).results().findFirst().orElseThrow().group());
     }
 
     @Test
