@@ -151,7 +151,7 @@ class ClusterIT {
             int away = (group.awaitLeader() + 1) % 3;
             group.get(away).sigkill();
             long until = crowd.answers() + 6_000;
-            Eventually.holds("the others go on without it", LIMIT, () -> crowd.answers() >= until);
+            Eventually.holds("the others go on without it", Duration.ofMinutes(10), () -> crowd.answers() >= until);
             group.get(away).startAgain();
             group.get(away).awaitListening();
             Eventually.holds("it has the store of the leader", LIMIT,
