@@ -68,7 +68,7 @@ lint_go() {
     local -A packages=()
     export CGO_ENABLED=0
     go version >/dev/null || abort 3 "Go 1.27 or newer is required"
-    GOGC=400 go build -C scripts/govet -buildvcs=false -gcflags='all=-N -l -dwarf=false' -o "$cache/govet" . ||
+    GOGC=400 go build -C scripts/govet -buildvcs=false -gcflags='all=-l -dwarf=false' -o "$cache/govet" . ||
         abort 3 "cannot build scripts/govet"
     for file; do
         directory=$(dirname "$file")
