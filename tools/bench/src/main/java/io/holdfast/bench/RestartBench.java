@@ -32,7 +32,6 @@ final class RestartBench implements Benchmark {
     private static final Duration PREPARE_LIMIT = Duration.ofMinutes(20);
     private static final Path DROP_CACHES = Path.of("/proc/sys/vm/drop_caches");
     private static final int SPARE_TRANSACTIONS = 100_000;
-    private static final String EMPTY = "empty";
     private static final String FULL = "full";
 
     private final int rounds;
@@ -52,9 +51,11 @@ final class RestartBench implements Benchmark {
         List<FirstDecision> warm = new ArrayList<>();
         List<FirstDecision> cold = new ArrayList<>();
         for (int round = 0; round < rounds; round++) {
-            run.newData(EMPTY);
-            empty.add(start(run, EMPTY, "an empty directory"));
-            WorkDirectory.delete(HoldfastServer.dataDirectory(run.directory(), EMPTY));
+            // A server refuses to start empty on a path that had a store.
+            String name = "empty-" + round;
+            run.newData(name);
+            empty.add(start(run, name, "an empty directory"));
+            WorkDirectory.delete(HoldfastServer.dataDirectory(run.directory(), name));
             warm.add(start(run, FULL, "page cache warm"));
             if (alsoCold && dropCaches()) {
                 cold.add(start(run, FULL, "page cache dropped"));

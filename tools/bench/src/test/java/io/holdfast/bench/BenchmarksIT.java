@@ -122,7 +122,7 @@ class BenchmarksIT {
     @Test
     @Tag("nightly")
     void restart() throws Exception {
-        BenchResult row = only(run(new RestartBench(1, false)));
+        BenchResult row = only(run(new RestartBench(2, false)));
         assertThat(row.baseline().value()).isPositive();
         assertThat(row.holdfast().value()).isPositive();
         assertThat(number(row, "recovered_ms")).isPositive();
