@@ -194,7 +194,8 @@ final class Demo {
                 moving.get();
                 return killer;
             } catch (ExecutionException e) {
-                throw new IOException("the load generator failed: " + e.getCause(), e);
+                throw new IOException((loading.state() == Future.State.FAILED ? "the load generator" : "the migration")
+                        + " failed: " + e.getCause(), e);
             } finally {
                 loading.cancel(true);
             }

@@ -37,7 +37,8 @@ import java.util.function.BooleanSupplier;
  * @param old     address of the old engine
  * @param fresh   address of Holdfast
  */
-record MigrationDriver(WorkDirectory directory, String journal, URI old, URI fresh, Path settings) {
+record MigrationDriver(WorkDirectory directory, String journal, URI old, URI fresh, Path settings,
+        ChildProcess guard) {
     private static final ObjectMapper JSON = new ObjectMapper();
     /** Steps after the first one, which a person takes. */
     private static final int STEPS = 5;
@@ -64,8 +65,9 @@ record MigrationDriver(WorkDirectory directory, String journal, URI old, URI fre
             gates: {window: 10s, least: 5, failed: 30%%, slow: 100%%, changedOver: 50%%}
             """;
 
+    /** Returns when the guard is watching. Started beside the load, it might not get enough CPU time to connect within its limit. */
     static MigrationDriver start(DemoSettings settings, WorkDirectory directory, String journal, URI fresh)
-            throws IOException {
+            throws IOException, InterruptedException {
         URI given = settings.old();
         URI old = given == null
                 ? HoldfastServer.start(directory, "old-engine",
@@ -85,10 +87,13 @@ record MigrationDriver(WorkDirectory directory, String journal, URI old, URI fre
         Path file = Files.writeString(directory.resolve("move.yaml"),
                 String.format(Locale.ROOT, SETTINGS, journal, old, fresh, settings.rate() < ENOUGH_FOR_5 ? "" : "5%, ",
                         hold));
-        return new MigrationDriver(directory, journal, old, fresh, file);
+        ChildProcess guard = command(directory, "guard", file, "guard", "--port", "0");
+        guard.awaitOutput("watching ");
+        return new MigrationDriver(directory, journal, old, fresh, file, guard);
     }
 
-    private ChildProcess start(Site site, String name, String... arguments) throws IOException {
+    private static ChildProcess command(Site site, String name, Path settings, String... arguments)
+            throws IOException {
         List<String> all = new ArrayList<>(List.of("migrate"));
         all.addAll(List.of(arguments));
         all.addAll(List.of("-f", settings.toString()));
@@ -97,7 +102,7 @@ record MigrationDriver(WorkDirectory directory, String journal, URI old, URI fre
 
     /** Returns the standard output of the command; empty after a timeout. */
     private String run(String... arguments) throws IOException, InterruptedException {
-        try (ChildProcess command = start(directory.piped(), "migrate", arguments)) {
+        try (ChildProcess command = command(directory.piped(), "migrate", settings, arguments)) {
             // The output is short enough for the buffer of the pipe.
             return command.process().waitFor(COMMAND_TIMEOUT)
                     ? command.process().inputReader(StandardCharsets.UTF_8).readAllAsString()
@@ -107,7 +112,6 @@ record MigrationDriver(WorkDirectory directory, String journal, URI old, URI fre
 
     /** Migrates until the load is over. After a rollback, it resumes as soon as the new engine responds again. */
     void run(BooleanSupplier isOver) throws IOException, SQLException, InterruptedException {
-        ChildProcess guard = start(directory, "guard", "guard", "--port", "0");
         Map<String, Long> faults = new HashMap<>();
         boolean isLast = false;
         while (!isLast) {
