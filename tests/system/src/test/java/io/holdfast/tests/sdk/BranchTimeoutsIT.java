@@ -3,6 +3,9 @@ package io.holdfast.tests.sdk;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.holdfast.api.Action;
 import io.holdfast.api.Branch;
 import io.holdfast.api.Cancel;
@@ -12,6 +15,7 @@ import io.holdfast.api.Confirm;
 import io.holdfast.api.Operation;
 import io.holdfast.api.Try;
 import io.holdfast.client.Holdfast;
+import io.holdfast.client.internal.transaction.TryCall;
 import io.holdfast.components.FreePort;
 import io.holdfast.fence.Delivery;
 import io.holdfast.fence.Fence;
@@ -20,6 +24,8 @@ import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.SQLTimeoutException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -39,6 +45,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.slf4j.LoggerFactory;
 
 /** Timeout settings reach every kind of call. */
 @Tag("extended")
@@ -165,12 +172,24 @@ class BranchTimeoutsIT {
                 try (Connection connection = Fence.joining(db).getConnection();
                         Statement query = connection.createStatement()) {
                     query.execute("select 1");
+                } catch (SQLException e) {
+                    throw new IllegalStateException(e);
                 }
             }
             return true;
         }), Fence.local(db));
-        assertThatThrownBy(() -> client.tcc().run(() -> stock.reserve("tea")).get())
-                .isInstanceOf(CancelledException.class).hasMessageContainingAll("1000 ms", STOCK_TIMEOUT);
+        Logger logger = (Logger) LoggerFactory.getLogger(TryCall.class);
+        ListAppender<ILoggingEvent> log = new ListAppender<>();
+        log.start();
+        logger.addAppender(log);
+        try {
+            assertThatThrownBy(() -> client.tcc().run(() -> stock.reserve("tea")).get())
+                    .isInstanceOf(IllegalStateException.class).hasCauseInstanceOf(SQLTimeoutException.class);
+        } finally {
+            logger.detachAppender(log);
+        }
+        assertThat(log.list).map(ILoggingEvent::getFormattedMessage).singleElement().asString()
+                .contains("1000 ms", STOCK_TIMEOUT);
     }
 
     @ParameterizedTest

@@ -26,10 +26,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The Try of one branch, called until it has an answer, in this process or in the service that does the branch. */
 public final class TryCall {
 
+    private static final Logger LOG = LoggerFactory.getLogger(TryCall.class);
     private static final Duration ONGOING = Duration.ofSeconds(2);
 
     private final ClientContext client;
@@ -89,19 +92,31 @@ public final class TryCall {
                 Duration askAgain = e.askAgain();
                 pause(shorter(askAgain == null ? ONGOING : askAgain, caller.remaining()));
             } catch (CancelledException e) {
-                throw withExceededLimit(e, request, configured, Duration.ofNanos(System.nanoTime() - beganNanos));
+                String limit = exceededLimit(request, configured, beganNanos);
+                throw limit == null ? e : withLimit(e, request, limit);
+            } catch (Exception e) {
+                // The exception of a local Try reaches the caller unchanged. In the caller's transaction, it has no timeout of its own.
+                String limit = exceededLimit(request, configured, beganNanos);
+                if (limit != null && client.surroundings().localTransaction() == null) {
+                    LOG.warn("The Try of branch {} in transaction {} failed after it exceeded {}", branch.branchId(),
+                            gid, limit);
+                }
+                throw e;
             }
         }
     }
 
-    /** Drivers and transports report a timeout in many ways, so the elapsed time identifies it. */
-    private CancelledException withExceededLimit(CancelledException failure, BranchRequest request, Duration configured,
-            Duration elapsed) {
+    /**
+     * Names the limit that a failed Try has exceeded, and how to raise it; null for none. Drivers and transports report a timeout in many
+     * ways, so the elapsed time identifies it.
+     */
+    private @Nullable String exceededLimit(BranchRequest request, Duration configured, long beganNanos) {
+        Duration elapsed = Duration.ofNanos(System.nanoTime() - beganNanos);
         boolean isRelayed = client.participants().offer(planned.contract()) == null
                 && !HttpCalls.isUrl(request.address());
         Duration limit = isRelayed ? shorter(request.timeout(), Link.MAX_RELAY_TIMEOUT) : request.timeout();
         if (elapsed.toMillis() < limit.toMillis()) {
-            return failure;
+            return null;
         }
         String advice;
         if (isRelayed && limit.equals(Link.MAX_RELAY_TIMEOUT)) {
@@ -117,9 +132,13 @@ public final class TryCall {
         if (client.surroundings().localTransaction() != null) {
             advice += ". More time does not help if it waits for a row or a connection that the caller's transaction holds";
         }
+        return advice;
+    }
+
+    private CancelledException withLimit(CancelledException failure, BranchRequest request, String limit) {
         // The coordinator only relays the call, so it is rarely the cause.
         String problem = failure.getCause() instanceof NoAnswerException ? noResponseTo(request) : failure.getMessage();
-        return new CancelledException(gid, problem + ". The Try exceeded " + advice, failure.getCause());
+        return new CancelledException(gid, problem + ". The Try exceeded " + limit, failure.getCause());
     }
 
     private static String noResponseTo(BranchRequest request) {
