@@ -40,18 +40,18 @@ check('a branch shows its attempts, last response, next call and payload', async
   await shows(page.locator('.details'), 'Calls to stock', 'Succeeded', 'TEA-250');
 });
 
-const KINDS = [
+const TYPES = [
   { name: 'TCC', gid: gids.tcc, service: 'coupons', branches: 3, cancellable: false },
   { name: 'Saga', gid: gids.saga, service: 'hotels', branches: 4, cancellable: true },
   { name: 'XA', gid: gids.xa, service: 'invoices', branches: 1, cancellable: false },
   { name: 'Message', gid: gids.message, service: 'invoices', branches: 2, cancellable: false },
   { name: 'Workflow', gid: gids.workflow, service: 'payments', branches: 1, cancellable: false },
 ];
-for (const { name, gid, service, branches, cancellable } of KINDS) {
-  check(`the kind ${name} can be filtered, opened and explained`, async open => {
+for (const { name, gid, service, branches, cancellable } of TYPES) {
+  check(`the type ${name} can be filtered, opened and explained`, async open => {
     const page = await open('#/transactions');
     await page.getByRole('link', { name, exact: true }).click();
-    await eventually(async () => assert.deepEqual([...new Set(await page.locator('td[data-title=Kind]').allInnerTexts())], [name]));
+    await eventually(async () => assert.deepEqual([...new Set(await page.locator('td[data-title=Type]').allInnerTexts())], [name]));
     await page.locator(`a[href="${transactionPage(gid)}"]`).click();
     await shows(page.locator('.facts'), gid, name);
     await shows(page.locator('.why'), target(service));
