@@ -58,10 +58,7 @@ public final class ConflictingInserts {
     private Object execute(Object arguments) throws SQLException, ReflectiveOperationException {
         Image previous = null;
         for (int attempt = 1; attempt <= Write.MAX_ATTEMPTS; attempt++) {
-            // On InnoDB, a locking read of a missing row locks a gap, in which concurrent inserts would deadlock.
-            Locking locking = insert.isUpsert() || (previous != null && previous.size() > 0)
-                    ? Locking.FOR_UPDATE
-                    : Locking.NONE;
+            Locking locking = locking(previous);
             Image before = reader.read(conditions, locking);
             Checkpoint checkpoint = write.transaction.checkpoint();
             Object result = write.run(arguments);
@@ -94,6 +91,16 @@ public final class ConflictingInserts {
         }
         throw write.refuse("the rows that an INSERT has written cannot be found by its unique keys, so a rollback"
                 + " could not undo it. Give each key exactly as its column stores it, not through an expression index");
+    }
+
+    /** @param previous the rows that the previous attempt found; null in the first one */
+    private Locking locking(@Nullable Image previous) {
+        if (insert.isUpsert() || (previous != null && previous.size() > 0)) {
+            return Locking.FOR_UPDATE;
+        }
+        // A skipped row must remain until its global lock is granted. InnoDB's insert locks it, PostgreSQL's does not.
+        // On InnoDB, a locking read of a missing row would also lock a gap, in which concurrent inserts deadlock.
+        return insert.dialect == Dialect.POSTGRESQL ? Locking.FOR_KEY_SHARE : Locking.NONE;
     }
 
     private Difference readDifference(Image before, RowCount count, Locking locking) {

@@ -28,14 +28,21 @@ final class RowReader {
         Image image = new Image(table);
         for (int start = 0; start < conditions.size(); start += CONDITIONS_PER_QUERY) {
             List<Fragment> part = conditions.subList(start, Math.min(start + CONDITIONS_PER_QUERY, conditions.size()));
-            image.addResultOf(
-                    Fragment.join("OR", part).between(prefix, locking == Locking.FOR_UPDATE ? " FOR UPDATE" : ""),
-                    write.executor);
+            image.addResultOf(Fragment.join("OR", part).between(prefix, locking.clause), write.executor);
         }
         return image;
     }
 
     enum Locking {
-        NONE, FOR_UPDATE
+        NONE(""),
+        /** PostgreSQL only. Prevents deletion and changes to a key. */
+        FOR_KEY_SHARE(" FOR KEY SHARE"),
+        FOR_UPDATE(" FOR UPDATE");
+
+        private final String clause;
+
+        Locking(String clause) {
+            this.clause = clause;
+        }
     }
 }

@@ -96,6 +96,17 @@ class AgentAtInsertsIT {
         assertUndone("1 a 10", "2 b 20", "3 x 0");
     }
 
+    /** Otherwise the rollback of the transaction that inserted the row could delete it before the global lock is requested. */
+    @Tag("nightly")
+    @Test
+    void skippedRowCannotBeDeletedBeforeTheLocalCommit() {
+        assumeFalse(dialect.hasInnoDb(), "InnoDB locks a skipped row itself");
+
+        assertThat(table.run(xid, "begin", ignore(ROW), "set 1 x 0", "update",
+                "meanwhile delete from $t where id in (select id from $t where id = 1 for update skip locked)",
+                "prepare select code from $t where id = 1", "query", "commit")).isEqualTo("[0, [a]]");
+    }
+
     @Tag("nightly")
     @Test
     void upsertOfNewAndExistingRowsIsUndone() throws Exception {
