@@ -45,16 +45,23 @@ final class Histories {
                     one.askedNanos()), one, toBegin(one.answer()));
             case BEGIN_SAGA -> complete(history, history.invoke(one.gid(), new Request.Begin(Mode.SAGA),
                     one.askedNanos()), one, toBegin(one.answer()));
-            case CONFIRM -> complete(history, history.invoke(one.gid(), new Request.Decide(Decision.CONFIRM),
-                    one.askedNanos()), one, toDecide(one.answer()));
-            case CANCEL -> complete(history, history.invoke(one.gid(), new Request.Decide(Decision.CANCEL),
-                    one.askedNanos()), one, toDecide(one.answer()));
+            case CONFIRM -> addDecision(history, one, new Request.Decide(Decision.CONFIRM));
+            case CANCEL -> addDecision(history, one, new Request.Decide(Decision.CANCEL));
             case QUERY -> complete(history, history.invoke(one.gid(), new Request.Query(), one.askedNanos()), one,
                     toQuery(one.answer()));
             case REGISTER -> {
                 // Changes no state of the gid.
             }
         }
+    }
+
+    private static void addDecision(History history, Asked one, Request.Decide request) {
+        Response.ToDecide response = toDecide(one.answer());
+        if (response instanceof Response.Done done && done.effect() == Effect.FOUND_DONE) {
+            // A follower that loses the leader's response sends the decision again, so its own first attempt may have made the change.
+            history.invoke(one.gid(), request, one.askedNanos());
+        }
+        complete(history, history.invoke(one.gid(), request, one.askedNanos()), one, response);
     }
 
     private static <R extends Response> void complete(History history, Exchange<R> exchange, Asked one, R response) {

@@ -50,7 +50,15 @@ class HistoriesTest {
 
     @Test
     void whatOneObjectCanHaveSaidIsFine() {
-        assertThat(Histories.judge(fine())).isEqualTo(new Verdict.Ok(1, 9));
+        assertThat(Histories.judge(fine())).isEqualTo(new Verdict.Ok(1, 10));
+    }
+
+    @Test
+    void aDecisionThatAFollowerHasRepeatedIsFine() {
+        assertThat(Histories.judge(List.of(
+                asked(0, Operation.BEGIN_TCC, 10, new Answer(20, 201, "", State.TRYING, true)),
+                asked(1, Operation.CONFIRM, 30, new Answer(40, 200, "", State.CONFIRMED, false)))))
+                .isInstanceOf(Verdict.Ok.class);
     }
 
     @Test
