@@ -2,6 +2,7 @@ package io.holdfast.migration;
 
 import com.zaxxer.hikari.HikariConfig;
 import com.zaxxer.hikari.HikariDataSource;
+import com.zaxxer.hikari.pool.HikariPool.PoolInitializationException;
 import io.holdfast.config.ConfigException;
 import io.holdfast.migration.journal.Completion;
 import io.holdfast.migration.settings.EngineAccess;
@@ -10,6 +11,7 @@ import io.holdfast.migration.settings.UpstreamSettings;
 import io.holdfast.router.internal.dtm.DtmClient;
 import io.holdfast.router.internal.journal.Database;
 import io.holdfast.router.internal.journal.RulesTable;
+import io.holdfast.router.journal.JournalException;
 import java.util.List;
 import java.util.function.Function;
 import javax.sql.DataSource;
@@ -19,7 +21,8 @@ import org.jspecify.annotations.Nullable;
 public class Migration implements AutoCloseable {
 
     private static final int CONNECTIONS = 4;
-    private static final long CONNECT_MILLIS = 5_000;
+    /** The first connection includes loading the driver in a cold JVM. {@link Database} has a shorter limit for each request. */
+    private static final long CONNECT_MILLIS = 20_000;
 
     private final Settings settings;
     private final List<EngineAccess> engines;
@@ -30,7 +33,7 @@ public class Migration implements AutoCloseable {
     /**
      * @param environment the value of a variable; null if it is not set
      * @throws ConfigException if there is no driver for the journal
-     * @throws io.holdfast.router.journal.JournalException if the journal does not answer
+     * @throws JournalException if the journal does not answer
      */
     public Migration(Settings settings, Function<String, @Nullable String> environment) {
         this.settings = settings;
@@ -42,10 +45,11 @@ public class Migration implements AutoCloseable {
         config.setTransactionIsolation("TRANSACTION_READ_COMMITTED");
         config.setMaximumPoolSize(CONNECTIONS);
         config.setConnectionTimeout(CONNECT_MILLIS);
-        config.setInitializationFailTimeout(-1);
         config.setPoolName("move");
         try {
             pool = new HikariDataSource(config);
+        } catch (PoolInitializationException e) {
+            throw new JournalException("cannot connect to the journal", e);
         } catch (RuntimeException e) {
             throw new ConfigException("no JDBC driver supports the journal URL " + settings.shownJournal()
                     + "; allowed: jdbc:postgresql://..., jdbc:mariadb://...");

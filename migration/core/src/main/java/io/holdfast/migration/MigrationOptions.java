@@ -77,7 +77,7 @@ public final class MigrationOptions {
         }
     }
 
-    /** The pool says only that it has waited. Its cause says for what. */
+    /** The message of the driver, which the pool wraps. */
     private static String reason(Throwable error) {
         Throwable cause = error;
         while (cause.getCause() != null && cause.getCause() instanceof SQLException) {

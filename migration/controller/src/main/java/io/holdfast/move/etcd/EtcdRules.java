@@ -29,7 +29,8 @@ public final class EtcdRules {
 
     /** Each attempt after the first follows a concurrent change. */
     private static final int MAX_COPIES = 3;
-    private static final long COMMAND_TIMEOUT_SECONDS = 10;
+    /** Includes the start of the HTTP client in a cold JVM. */
+    private static final long COMMAND_TIMEOUT_SECONDS = 30;
 
     private final Settings settings;
     private final @Nullable String address;
@@ -59,7 +60,7 @@ public final class EtcdRules {
     }
 
     /**
-     * Makes the key and the journal agree, and waits for at most ten seconds. It also records etcd's position, so that a change made once
+     * Makes the key and the journal agree, and waits for at most 30 seconds. It also records etcd's position, so that a change made once
      * the calling command returns is known to be newer. A failure changes no active rules, and the controller tries again.
      *
      * @return why they do not agree
