@@ -34,6 +34,7 @@ import io.holdfast.client.internal.transaction.ClientContext;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Runs a Saga. */
@@ -84,8 +85,11 @@ public final class SagaPlan extends CallPlan<Saga> implements Saga {
         String id = gidFor(scope);
         // A refund has to succeed, however late.
         Duration bound = deadline == null || DerivedGid.isFromCompensation(id) ? Duration.ZERO : deadline;
-        if (scope instanceof BranchScope branch && deferWithoutMarker(branch, id, () -> startAs(id, bound))) {
-            return id;
+        if (scope instanceof BranchScope branch) {
+            String marked = startWithPlainOperation(branch, id, bound);
+            if (marked != null || deferWithoutMarker(branch, id, () -> startAs(id, bound))) {
+                return Objects.requireNonNullElse(marked, id);
+            }
         }
         if (!surroundings.isInWritingTransaction()) {
             surroundings.requireNoUncommittedWork("a Saga starts");
@@ -94,6 +98,16 @@ public final class SagaPlan extends CallPlan<Saga> implements Saga {
         markAsSaga();
         return new SagaWithMarker(messages.requireCommitCheck(), this, id, bound, alone -> startAs(alone, bound))
                 .start();
+    }
+
+    /** A Try or action may be cancelled after a rollback, so no retry would find its Saga. Returns the gid; null if this does not apply. */
+    private @Nullable String startWithPlainOperation(BranchScope branch, String id, Duration bound) {
+        CommitCheck check = messages.commitCheck();
+        return check == null || branch.isCalledUntilDone() || !branch.commitsAtReturn()
+                || !client.surroundings().equals(Surroundings.NONE)
+                        ? null
+                        : new SagaWithMarker(check, this, id, bound, alone -> startAs(alone, bound))
+                                .startWithOperation(branch);
     }
 
     /**

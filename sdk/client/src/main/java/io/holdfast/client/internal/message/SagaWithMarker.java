@@ -36,6 +36,22 @@ public final class SagaWithMarker extends MarkerWriter {
         return check.framework().send(this);
     }
 
+    /** Without a framework, starts it with the transaction of an operation. Returns the gid, or null if that cannot hold a marker. */
+    public @Nullable String startWithOperation(BranchScope branch) {
+        try {
+            Connection transaction = check.markers().areSupported() ? check.markers().transactionOfBranch() : null;
+            if (transaction == null) {
+                return null;
+            }
+            calls.markAsSaga();
+            String gid = sendOn(transaction);
+            branch.sagas().deferToCommit(gid, null);
+            return gid;
+        } catch (SQLException e) {
+            throw new IllegalStateException("cannot record Saga " + first + " in the database", e);
+        }
+    }
+
     @Override
     OutgoingMessage mark(Connection transaction) throws SQLException {
         if (hasUniqueGid()) {

@@ -113,7 +113,7 @@ public abstract class CallList<P> implements Calls<P> {
     }
 
     /** Tells the coordinator that a rejection is an ordinary outcome, although the calls follow a commit check. */
-    protected final void markAsSaga() {
+    public final void markAsSaga() {
         if (LibraryLabels.count(labels) < LibraryLabels.MAX_LABELS) {
             labels.put(MessageLabels.SAGA, "true");
         }

@@ -54,10 +54,16 @@ public final class MessageMarkers {
     /** Whether a connection belongs to the transaction that a fence has opened for the branch or step on this thread. */
     @SuppressWarnings("ReferenceEquality") // connections are compared by identity
     public boolean isTransactionOfBranch(Connection transaction) throws SQLException {
+        Connection branch = transactionOfBranch();
+        return branch != null && branch.unwrap(Connection.class) == transaction.unwrap(Connection.class);
+    }
+
+    /** The transaction that a fence has opened on this database for the branch or step on this thread; null for none. */
+    public @Nullable Connection transactionOfBranch() throws SQLException {
         BoundTransaction branch = Fences.protocolOf(fence) instanceof InDatabase<?> local
                 ? BoundTransaction.on(local.database.source())
                 : null;
-        return branch != null && branch.connection().unwrap(Connection.class) == transaction.unwrap(Connection.class);
+        return branch == null ? null : branch.connection();
     }
 
     /** The transaction of a sender, on which a marker waits no longer than the remaining time for another sender of its gid. */
