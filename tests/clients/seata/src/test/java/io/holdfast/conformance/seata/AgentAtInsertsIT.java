@@ -58,6 +58,7 @@ class AgentAtInsertsIT {
     @Tag("nightly")
     @Test
     void rowsWithGeneratedKeysAreUndone() throws Exception {
+        assumeClientReadsGeneratedKeys();
         assertThat(table.run(xid, ignore("(code) values (?)"), "set c", "update", "keys", "set null", "update", "set a",
                 "update", upsert("(code, amount) values (?, ?)", "code"), "set null 1", "update"))
                 .isEqualTo("[1, [3], 1, 0, 1]");
@@ -151,6 +152,7 @@ class AgentAtInsertsIT {
     @Tag("nightly")
     @Test
     void batchThatUpsertsANewRowTwiceIsUndone() throws Exception {
+        assumeClientReadsGeneratedKeys();
         table.run(xid, "begin", upsert("(code, amount) values (?, ?)", "code"), "add c 1", "add c 2", "add a 3",
                 "batch",
                 "commit");
@@ -176,6 +178,7 @@ class AgentAtInsertsIT {
     @Tag("nightly")
     @Test
     void upsertByAnIndexOnAnExpressionIsUndone() throws Exception {
+        assumeClientReadsGeneratedKeys();
         assumeFalse(dialect.hasInnoDb());
         table.execute("create unique index on $t (lower(code))");
         table.run(xid, upsert("(code, amount) values (?, ?)", "lower(code)"), "set A 1", "update");
@@ -200,6 +203,12 @@ class AgentAtInsertsIT {
 
     private ScriptedTable tableWithRewrittenBatches(boolean isRewritten) throws Exception {
         return isRewritten ? new ScriptedTable(dialect, Application.WITH_AGENT, "driver.rewritesBatches=true") : table;
+    }
+
+    private void assumeClientReadsGeneratedKeys() {
+        ClientVersion client = ClientVersion.SELECTED;
+        assumeFalse(!dialect.hasInnoDb() && client.isAtLeast("1.6") && !client.isAtLeast("1.7"),
+                "on PostgreSQL, the client 1.6 fails every insert that omits its primary key");
     }
 
     private String ignore(String values) {
