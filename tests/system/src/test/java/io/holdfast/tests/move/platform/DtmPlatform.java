@@ -93,6 +93,7 @@ final class DtmPlatform {
         Files.writeString(processes.directory().resolve("dtm.yaml"), """
                 LogLevel: warn
                 RequestTimeout: 10
+                UpdateBranchSync: 1
                 Store: {Driver: mysql, Host: %s, Port: %s, User: %s, Password: %s}
                 MicroService: {Driver: dtm-driver-gozero, Target: "%s", EndPoint: "%s:%s"}
                 """.formatted(bridge, databasePort, USER, PASSWORD, registration("dtmservice"), host, DTM_PORT + 1));
