@@ -26,6 +26,8 @@ public enum ErrorCode {
     BUSINESS_KEY_CONFLICT(409),
     /** The branch is already registered with different content. */
     BRANCH_CONFLICT(409),
+    /** The workflow no longer waits for the signal, which was not delivered. */
+    TOO_LATE(409),
     /** The request size, a payload size or the number of branches exceeds its limit. */
     TOO_LARGE(413),
     /** The limit on unfinished transactions, live bytes or log space is reached. Retry later. */

@@ -24,6 +24,7 @@ public final class ArchiveAnswers {
             case Command.Prepare prepare -> OwnerCommands.preparedBefore(finished, prepare);
             case Command.Resolve resolve -> CallerCommands.decidedBefore(finished, resolve.decision());
             case Command.RecordStep record -> CallerCommands.tooLateToRegister(finished);
+            case Command.OfWorkflow ofWorkflow -> WorkflowCommands.afterDecision(ofWorkflow, finished);
             case Command.OfResources ofResources -> ResourceCommands.afterEnd(ofResources, finished);
             case Command.Operate operate -> OperatorCommands.finished(finished);
             case Command.Answered answered -> new Reply.Done(finished, false);

@@ -267,6 +267,9 @@ final class CallerCommands {
             return Reply.refused(ErrorCode.WRONG_STATE, "a Saga is confirmed automatically when its actions succeed",
                     transaction);
         }
+        if (transaction.hasSucceeded()) {
+            return Reply.refused(ErrorCode.DECISION_CONFLICT, "all actions of the Saga have succeeded", transaction);
+        }
         Reply unknown = unknownBranch(transaction, decide.tryResults());
         if (unknown != null) {
             return unknown;
@@ -370,6 +373,9 @@ final class CallerCommands {
         if (begin.kindTerms() instanceof KindTerms.OfResources
                 && (begin.branches().size() != (begin.kindTerms().isIncident() ? 1 : 0) || begin.imported() != null)) {
             return "a transaction of resources begins without branches, and an incident with one";
+        }
+        if (begin.order().endsWithListener() && (begin.mode() != Mode.SAGA || begin.branches().isEmpty())) {
+            return "only a Saga with branches can end with a listener";
         }
         String twice = namedTwice(begin.branches());
         if (twice != null) {

@@ -44,6 +44,20 @@ public sealed interface Command {
         }
     }
 
+    /** A command about the workflows that run as actions of a Saga; see {@link WorkflowState}. */
+    sealed interface OfWorkflow extends OfKind {
+        @Override
+        default int neededVersion() {
+            return WorkflowState.SINCE_VERSION;
+        }
+
+        /** The reply while older rules are active. */
+        static Reply unsupported() {
+            return Reply.refused(ErrorCode.UNSUPPORTED, "signals, waits and results are not available until every node"
+                    + " of the cluster supports them: upgrade all nodes, and start those that are down", null);
+        }
+    }
+
     /**
      * Begins a transaction; a Saga runs at once. Natural key: gid.
      *
@@ -98,6 +112,9 @@ public sealed interface Command {
 
         @Override
         public int neededVersion() {
+            if (kindTerms instanceof KindTerms.Delayed || order.endsWithListener()) {
+                return WorkflowState.SINCE_VERSION;
+            }
             if (kindTerms instanceof KindTerms.OfResources) {
                 return Resource.SINCE_VERSION;
             }
@@ -276,6 +293,29 @@ public sealed interface Command {
 
     /** Records a step of a workflow. Natural key: gid, step id and phase; the first record counts. */
     record RecordStep(String gid, WorkflowStep step, Payload result) implements OfOwner {}
+
+    /** Sends a signal, which is kept until a workflow waits for it. Natural key: gid, name and id. */
+    record SendSignal(String gid, String name, String id, Payload payload) implements OfWorkflow {}
+
+    /**
+     * Begins a {@link Wait}, or asks for its result. Natural key: gid, branch id and step.
+     *
+     * @param name          the signal; empty for a sleep
+     * @param timeoutMillis 0 only takes a signal that has arrived
+     * @param unreadableId  the signal that has ended this wait, if the workflow cannot read it. It is kept for a later wait, and the next
+     *                      signal of this name takes its place if there is one
+     */
+    record Await(String gid, String branchId, int step, String name, long timeoutMillis,
+            String unreadableId) implements OfWorkflow {
+
+        /** Whether a wait of its branch is the one that this command has begun. */
+        public boolean is(Wait wait) {
+            return wait.step() == step && wait.name().equals(name);
+        }
+    }
+
+    /** Stores the return value of a workflow, before its action completes. The last one counts. */
+    record ReportResult(String gid, String branchId, String result) implements OfWorkflow {}
 
     /**
      * Registers a branch together with its row locks. If they are taken, the branch becomes a {@link LockRequest}, or the reply is a

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 public final class Core {
 
     /** The rules by which this build applies entries. */
-    public static final int VERSION = 9;
+    public static final int VERSION = 10;
 
     /** The rules of a log that activates none: those before there were others. */
     private static final int FIRST_VERSION = 1;
@@ -40,6 +40,7 @@ public final class Core {
     private final Bindings bindings = new Bindings(ledger);
     private final OwnerCommands owner = new OwnerCommands(ledger);
     private final WorkflowSteps steps = new WorkflowSteps(ledger);
+    private final WorkflowCommands workflows = new WorkflowCommands(ledger);
     private final CallCommands call = new CallCommands(ledger);
     private final OperatorCommands operator = new OperatorCommands(ledger);
     private final Holds holds = new Holds(ledger);
@@ -98,6 +99,7 @@ public final class Core {
             case Command.Prepare prepare -> owner.prepare(prepare, activeVersion);
             case Command.Resolve resolve -> owner.resolve(resolve);
             case Command.RecordStep record -> steps.record(record);
+            case Command.OfWorkflow ofWorkflow -> workflows.apply(ofWorkflow, activeVersion);
             case Command.OfResources ofResources -> activeVersion < Resource.SINCE_VERSION
                     ? Reply.refused(ErrorCode.UNSUPPORTED, "the active rules do not support this command", null)
                     : resources.apply(ofResources);
@@ -143,6 +145,7 @@ public final class Core {
         timersFired++;
         Transaction transaction = live.now;
         Draft draft = ledger.draft(live);
+        WorkflowCommands.expire(transaction, draft, ledger.nowMillis());
         LockQueue.expire(draft, ledger.nowMillis());
         boolean knowsKinds = activeVersion >= KindTerms.SINCE_VERSION;
         if (knowsKinds && transaction.isPrepared()) {
@@ -363,9 +366,9 @@ public final class Core {
         return ledger.held();
     }
 
-    /** When the first of the unfinished transactions was created, in wall time; 0 if there is none. */
+    /** When the first unfinished transaction without a wait or delay was created, in wall time; 0 if there is none. */
     public long oldestUnfinishedWallMillis() {
-        Live oldest = ledger.oldestUnfinished();
+        Live oldest = ledger.oldestWithoutPlannedWait();
         return oldest == null ? 0 : oldest.now.terms().createdWallMillis();
     }
 

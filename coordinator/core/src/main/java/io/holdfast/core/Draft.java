@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 final class Draft {
 
     TransactionSpec terms;
+    WorkflowState workflow = WorkflowState.NONE;
     /** Whether it is a message that stays unfinished if a receiver has {@linkplain RejectedMessages rejected} it. */
     boolean reportsRejection;
     private final long nowMillis;
@@ -66,12 +67,13 @@ final class Draft {
         this.audit = from.audit();
         this.heartbeatAtMillis = from.heartbeatAtMillis();
         this.hold = from.hold();
+        this.workflow = from.workflow();
     }
 
     Transaction freeze() {
         return new Transaction(terms, state, changed == null ? branches : List.of(changed), reason, wallMillis,
                 decidedWallMillis, finishedWallMillis, progressAtMillis, failedAttempts, paused, attention, audit,
-                heartbeatAtMillis, hold);
+                heartbeatAtMillis, hold, workflow);
     }
 
     State state() {
@@ -129,6 +131,7 @@ final class Draft {
         }
         if (next.isFinished()) {
             finishedWallMillis = wallMillis;
+            workflow = workflow.withoutPayloads();
             paused = "";
         }
         if (event == Event.DEADLINE_PASSED && terms.kindTerms() instanceof KindTerms.Managed managed) {

@@ -1,6 +1,7 @@
 package io.holdfast.core;
 
 import io.holdfast.api.ErrorCode;
+import io.holdfast.api.Mode;
 import io.holdfast.api.TransactionKind;
 import org.jspecify.annotations.Nullable;
 
@@ -19,6 +20,7 @@ public final class KindCheck {
             case Command.Recover recover -> terms instanceof KindTerms.StateMachine;
             case Command.OfResources other -> terms instanceof KindTerms.OfResources;
             case Command.OfKind other when terms instanceof KindTerms.Managed -> false;
+            case Command.OfWorkflow ofWorkflow -> transaction.mode() == Mode.SAGA;
             case Command.Register register -> !isOwned && isExpected(register.kind(), terms);
             case Command.Decide decide -> !isOwned && isExpected(decide.kind(), terms);
             case Command.Bind bind -> !isOwned;

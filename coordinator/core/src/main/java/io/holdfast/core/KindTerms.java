@@ -36,6 +36,7 @@ public sealed interface KindTerms {
     default boolean canBegin(Mode mode) {
         return switch (this) {
             case Plain plain -> (mode == Mode.TCC) == (equals(TCC) || equals(XA));
+            case Delayed delayed -> mode == Mode.SAGA && delayed.delayMillis() > 0;
             case PreparedTcc tcc -> false;
             case Message message -> mode == Mode.TCC;
             case Workflow workflow -> mode == Mode.TCC;
@@ -49,6 +50,13 @@ public sealed interface KindTerms {
 
     /** The mode alone determines the behaviour. This includes the messages of the Java SDK, which are Sagas. */
     record Plain(TransactionKind kind) implements KindTerms {}
+
+    /**
+     * A message of the Java SDK whose actions wait, except for the first one, which checks the commit of the sender.
+     *
+     * @param delayMillis wall time from the begin
+     */
+    record Delayed(TransactionKind kind, long delayMillis) implements KindTerms {}
 
     /** Only the owner knows the decision, so neither a deadline nor another client can make it. */
     sealed interface Owned extends KindTerms {

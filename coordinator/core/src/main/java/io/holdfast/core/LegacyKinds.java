@@ -51,6 +51,7 @@ public final class LegacyKinds {
             case KindTerms.Workflow workflow -> new KindTerms.Workflow(workflow.callback(), header(attributes, RESULT));
             case KindTerms.PreparedTcc tcc -> terms;
             case KindTerms.Plain plain -> terms;
+            case KindTerms.Delayed delayed -> terms;
             case KindTerms.OfResources resources -> terms;
         };
     }

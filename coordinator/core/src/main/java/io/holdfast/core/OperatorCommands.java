@@ -30,7 +30,7 @@ final class OperatorCommands {
         }
         boolean cancels = order.action() == Command.OperatorAction.CANCEL;
         if (cancels && !live.now.isCancellable()) {
-            return Reply.refused(ErrorCode.WRONG_STATE, live.now.state().isUndecided()
+            return Reply.refused(ErrorCode.WRONG_STATE, live.now.state().isUndecided() && !live.now.hasSucceeded()
                     ? "it cannot be cancelled, because its owner may already have committed"
                     : "it is already decided: state " + live.now.state(), live.now);
         }
@@ -48,7 +48,12 @@ final class OperatorCommands {
             case PAUSE ->
                 draft.pause(
                         order.reason().isBlank() ? Text.clip("paused by " + order.actor()) : Text.clip(order.reason()));
-            case RESUME -> draft.resume();
+            case RESUME -> {
+                if (live.now.isHeld()) {
+                    WorkflowCommands.verifyWaits(live.now, draft);
+                }
+                draft.resume();
+            }
             case CANCEL -> CallerCommands.cancel(draft,
                     order.reason().isBlank() ? "cancelled by " + order.actor() : order.reason());
             case SETTLE -> draft.apply(Event.SETTLED, Text.clip(order.reason()));

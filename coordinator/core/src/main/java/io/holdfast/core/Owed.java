@@ -21,7 +21,8 @@ final class Owed {
 
     static boolean isCalled(@Nullable Transaction transaction, int branchIndex, Operation operation) {
         return transaction != null && !transaction.isPaused() && branchIndex < transaction.branches().size()
-                && isOwed(transaction, branchIndex, operation);
+                && isOwed(transaction, branchIndex, operation)
+                && !(operation == Operation.ACTION && transaction.workflow().isSuspended(branchIndex));
     }
 
     /** Whether the callback to the owner is pending. A workflow without an address cannot be resumed. */

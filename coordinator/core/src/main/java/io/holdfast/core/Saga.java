@@ -46,6 +46,10 @@ final class Saga implements Protocol {
                 allDone &= progress == Progress.DONE;
             }
         }
+        if (draft.terms.order().endsWithListener()
+                && draft.branch(draft.branchCount() - 1).forward() == Progress.OWED) {
+            draft.terms = draft.terms.withoutDeadline();
+        }
         if (allDone) {
             draft.apply(Event.FORWARD_DONE, "");
         }

@@ -13,14 +13,17 @@ import java.util.List;
  * @param concurrent   whether the graph applies
  * @param predecessors per branch index, the indexes it waits for; validated acyclic by {@link #problem}
  * @param reversed     whether each branch of a TCC waits for the one that was registered after it
+ * @param endsWithListener whether the last action of a Saga follows all others, and only reports their success. Once it is due, neither the
+ *                     deadline nor a request cancels the Saga
  */
-public record SagaOrder(boolean concurrent, List<List<Integer>> predecessors, boolean reversed) {
+public record SagaOrder(boolean concurrent, List<List<Integer>> predecessors, boolean reversed,
+        boolean endsWithListener) {
 
     /** The rules version that supports {@link #REVERSE}. */
     public static final int REVERSE_SINCE_VERSION = 5;
 
     /** For a TCC, whose branches are unknown when it begins: one call at a time, from the last branch to the first. */
-    public static final SagaOrder REVERSE = new SagaOrder(true, List.of(), true);
+    public static final SagaOrder REVERSE = new SagaOrder(true, List.of(), true, false);
 
     public static final SagaOrder SEQUENTIAL = new SagaOrder(false, List.of());
 
@@ -37,7 +40,7 @@ public record SagaOrder(boolean concurrent, List<List<Integer>> predecessors, bo
     }
 
     public SagaOrder(boolean concurrent, List<List<Integer>> predecessors) {
-        this(concurrent, predecessors, false);
+        this(concurrent, predecessors, false, false);
     }
 
     public SagaOrder {

@@ -59,6 +59,9 @@ final class StateHash {
             if (live.now.isRestored()) {
                 put(live.now.hold());
             }
+            if (!live.now.workflow().isEmpty()) {
+                workflow(live.now.workflow());
+            }
         }
     }
 
@@ -115,7 +118,7 @@ final class StateHash {
         put(policy.retryCapMillis());
         put(policy.ongoingMillis());
         put(policy.retryLimit());
-        put(terms.order().reversed() ? 2 : terms.order().concurrent() ? 1 : 0);
+        put(terms.order().endsWithListener() ? 3 : terms.order().reversed() ? 2 : terms.order().concurrent() ? 1 : 0);
         put(terms.order().predecessors().size());
         for (List<Integer> predecessors : terms.order().predecessors()) {
             put(predecessors.size());
@@ -153,6 +156,8 @@ final class StateHash {
             put(message.delayMillis());
             put(message.fingerprint());
             put(message.dueWallMillis());
+        } else if (terms instanceof KindTerms.Delayed delayed) {
+            put(delayed.delayMillis());
         } else if (terms instanceof KindTerms.Workflow workflow) {
             put(workflow.result());
             put(workflow.resumed() ? 1 : 0);
@@ -192,6 +197,30 @@ final class StateHash {
         summary("forward", branch.forwardSummary());
         summary("backward", branch.backwardSummary());
         resource(branch.resource());
+    }
+
+    private void workflow(WorkflowState workflow) {
+        put(workflow.signals().size());
+        for (Signal signal : workflow.signals()) {
+            put(signal.name());
+            put(signal.id());
+            put(signal.payload().crc32c());
+            put(signal.sentWallMillis());
+            put(signal.isReceived() ? 1 : 0);
+        }
+        put(workflow.waits().size());
+        for (Wait wait : workflow.waits()) {
+            put(wait.branchIndex());
+            put(wait.step());
+            put(wait.name());
+            put(wait.untilMillis());
+            put(wait.untilWallMillis());
+            put(wait.status());
+            put(wait.signalId());
+        }
+        put(workflow.expiredNames().size());
+        workflow.expiredNames().forEach(this::put);
+        put(workflow.result());
     }
 
     private void lockRequest(LockRequest request) {

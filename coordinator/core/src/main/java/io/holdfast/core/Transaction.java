@@ -5,6 +5,7 @@ import io.holdfast.api.Operation;
 import io.holdfast.api.State;
 import io.holdfast.api.TransactionKind;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,7 +29,7 @@ public record Transaction(TransactionSpec terms, State state, List<Branch> branc
         long updatedWallMillis,
         long decidedWallMillis, long finishedWallMillis, long progressAtMillis, int failedAttempts, String paused,
         String attention,
-        List<Audit> audit, long heartbeatAtMillis, Hold hold) {
+        List<Audit> audit, long heartbeatAtMillis, Hold hold, WorkflowState workflow) {
 
     public Transaction {
         branches = List.copyOf(branches);
@@ -40,7 +41,7 @@ public record Transaction(TransactionSpec terms, State state, List<Branch> branc
             long decidedWallMillis, long finishedWallMillis, long progressAtMillis, int failedAttempts, String paused,
             String attention, List<Audit> audit) {
         this(terms, state, branches, reason, updatedWallMillis, decidedWallMillis, finishedWallMillis, progressAtMillis,
-                failedAttempts, paused, attention, audit, 0, Hold.NONE);
+                failedAttempts, paused, attention, audit, 0, Hold.NONE, WorkflowState.NONE);
     }
 
     /** One line of the audit trail. */
@@ -77,6 +78,45 @@ public record Transaction(TransactionSpec terms, State state, List<Branch> branc
             }
         }
         return null;
+    }
+
+    /** The position of the branch with this id; -1 if there is none. */
+    public int indexOf(String branchId) {
+        Branch branch = branch(branchId);
+        return branch == null ? -1 : branches.indexOf(branch);
+    }
+
+    /** The waits that a signal or timeout has yet to end. */
+    public List<Wait> openWaits() {
+        return workflow.waits().isEmpty()
+                ? List.of()
+                : workflow.waits().stream().filter(wait -> !wait.hasEnded() && runsActionOf(wait)).toList();
+    }
+
+    private boolean runsActionOf(Wait wait) {
+        return Owed.isOwed(this, wait.branchIndex(), Operation.ACTION);
+    }
+
+    /** Whether all its running actions are workflows that wait, so that nothing is called. */
+    public boolean isSuspended() {
+        return !openWaits().isEmpty() && IntStream.range(0, branches.size())
+                .allMatch(index -> workflow.isSuspended(index) || !Owed.isOwed(this, index, Operation.ACTION));
+    }
+
+    /** Whether a wait for this signal has timed out, and its workflow has neither ended nor begun another wait. */
+    public boolean mayAwaitAgain(String signalName) {
+        return workflow.waits().stream().anyMatch(
+                wait -> wait.status() == Wait.Status.TIMED_OUT && wait.name().equals(signalName) && runsActionOf(wait));
+    }
+
+    /** Whether it has or had a wait or a delay, so that its age says nothing about its health. */
+    boolean hasPlannedWait() {
+        return !workflow.waits().isEmpty() || terms.dueWallMillis() != 0;
+    }
+
+    /** Whether it is a Saga that only has to call its {@linkplain SagaOrder#endsWithListener listener}. */
+    public boolean hasSucceeded() {
+        return terms.order().endsWithListener() && branches.getLast().forward() == Branch.Progress.OWED;
     }
 
     /** Whether its branches are {@linkplain Resource resources}. */
@@ -141,6 +181,6 @@ public record Transaction(TransactionSpec terms, State state, List<Branch> branc
 
     /** Whether an operator may cancel it. The owner of a message or of a prepared transaction may already have committed. */
     public boolean isCancellable() {
-        return state.isUndecided() && !isPrepared() && kind() != TransactionKind.MESSAGE;
+        return state.isUndecided() && !isPrepared() && kind() != TransactionKind.MESSAGE && !hasSucceeded();
     }
 }

@@ -36,6 +36,9 @@ public record TransactionSpec(String gid, Mode mode, long createdSequence, long 
 
     /** The wall time before which no branch is called; 0 for none. */
     public long dueWallMillis() {
+        if (kindTerms instanceof KindTerms.Delayed delayed) {
+            return createdWallMillis + delayed.delayMillis();
+        }
         return kindTerms instanceof KindTerms.Message message ? message.dueWallMillis() : 0;
     }
 

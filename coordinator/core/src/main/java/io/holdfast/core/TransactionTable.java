@@ -41,6 +41,8 @@ final class TransactionTable {
     private int held;
     /** No unfinished transaction has a lower ordinal. */
     private long oldestFrom;
+    /** The same for those without a planned wait. */
+    private long oldestWithoutWaitFrom;
     private long liveBytes;
     private long finishedBytes;
     private long finishedOrdinals;
@@ -189,6 +191,9 @@ final class TransactionTable {
                 ? deadlineAt
                 : Long.MAX_VALUE;
         long wakeAt = Math.min(decideAt, attentionAt(transaction));
+        for (Wait wait : transaction.isHeld() ? List.<Wait>of() : transaction.openWaits()) {
+            wakeAt = Math.min(wakeAt, wait.untilMillis());
+        }
         if (transaction.terms().kindTerms() instanceof KindTerms.Managed managed) {
             for (LockRequest request : managed.waiting()) {
                 wakeAt = Math.min(wakeAt, request.untilMillis());
@@ -199,7 +204,7 @@ final class TransactionTable {
 
     /** When a transaction without progress needs attention. */
     static long attentionAt(Transaction transaction) {
-        if (transaction.needsAttention() || transaction.isPaused()) {
+        if (transaction.needsAttention() || transaction.isPaused() || transaction.isSuspended()) {
             return Long.MAX_VALUE;
         }
         long stillAt = transaction.progressAtMillis() + Core.ATTENTION_AFTER_MILLIS;
@@ -230,6 +235,7 @@ final class TransactionTable {
             bytes += owned.callback().url().length() - LegacyKinds.duplicatedChars(attributes)
                     + (owned instanceof KindTerms.Workflow workflow ? workflow.result().length() : 0);
         }
+        bytes += transaction.workflow().estimatedBytes();
         for (Attributes.Header header : attributes.headers()) {
             bytes += 64 + header.name().length() + header.value().length();
         }
@@ -377,6 +383,17 @@ final class TransactionTable {
             live = byCreation.atOrAfter(live.ordinal + 1);
         }
         oldestFrom = live == null ? byCreation.nextOrdinal() : live.ordinal;
+        return live;
+    }
+
+    /** As {@link #oldestUnfinished}, without those that are old by design. */
+    @Nullable
+    Live oldestWithoutPlannedWait() {
+        Live live = unfinished == 0 ? null : byCreation.atOrAfter(oldestWithoutWaitFrom);
+        while (live != null && (live.now.state().isFinished() || live.now.hasPlannedWait())) {
+            live = byCreation.atOrAfter(live.ordinal + 1);
+        }
+        oldestWithoutWaitFrom = live == null ? byCreation.nextOrdinal() : live.ordinal;
         return live;
     }
 

@@ -237,6 +237,8 @@ final class Model {
             }
             case Command.ErrorNoted noted -> {
             }
+            case Command.OfWorkflow ofWorkflow -> {
+            }
             case Command.WaitPlanned planned -> {
             }
             case Command.AttentionNeeded needed -> {

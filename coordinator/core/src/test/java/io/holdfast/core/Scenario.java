@@ -272,6 +272,7 @@ final class Scenario {
             case Command.AttentionNeeded needed -> List.of();
             case Command.Heartbeat beat -> List.of();
             case Command.Boot boot -> List.of();
+            case Command.OfWorkflow ofWorkflow -> List.of();
             case Command.Bind bind -> List.of();
             case Command.Conclude conclude ->
                 eventsOf(new Command.Decide(conclude.gid(), conclude.decision(), "", List.of()));

@@ -63,7 +63,7 @@ class StatesPageTest {
               continue, and any progress clears the flag. It is not set for an undecided TCC whose caller has sent a heartbeat in the last
               30 seconds, for a message that is waiting for its delay, or before a callback is due. A planned wait clears the flag, and the two
               minutes start at its end. A wait is planned if every pending call is an action that requested a delay of more than one minute, unless
-              waits and failed attempts alternate.
+              waits and failed attempts alternate. A workflow in `await` or `sleep` is never flagged.
             - `paused` means that an operator has suspended the calls. Responses to calls in flight still count, and the deadline can still
               expire. Pending calls wait for `resume`. A paused transaction is not reported as needing attention.
             - `heldAfterRestore` means that it is paused, with its deadline suspended, [since a restore](../operations/backup.md#after-a-restore).

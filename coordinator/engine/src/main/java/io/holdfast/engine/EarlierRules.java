@@ -40,6 +40,9 @@ final class EarlierRules {
         if (command instanceof Command.Prepare && command.neededVersion() > version) {
             return CompletableFuture.completedFuture(Command.Prepare.unsupported());
         }
+        if (command instanceof Command.OfWorkflow && command.neededVersion() > version) {
+            return CompletableFuture.completedFuture(Command.OfWorkflow.unsupported());
+        }
         if (neededVersion(command) > version) {
             return CompletableFuture.completedFuture(command instanceof Command.Bind
                     ? Command.Bind.unsupported()

@@ -474,6 +474,11 @@ public final class Engine implements Coordinator, CallHistory, AutoCloseable {
         }
 
         @Override
+        public CompletableFuture<Reply> submit(Command command) {
+            return Engine.this.submit(command);
+        }
+
+        @Override
         public void resolve(Transaction prepared, Command.Resolve decision) {
             logAgent.propose(earlierRules.forActiveRules(decision, prepared));
         }

@@ -17,7 +17,7 @@ public record EngineFigures(Transactions transactions, Storage storage, Calls ca
      * @param needAttention          unfinished ones that an operator should look at
      * @param paused                 unfinished ones that are paused, including those that are held
      * @param held                   unfinished ones that are held after a restore
-     * @param oldestUnfinishedMillis wall time since the first of the unfinished began; 0 if there is none
+     * @param oldestUnfinishedMillis wall time since the first unfinished one without a wait or delay began; 0 if there is none
      * @param finishedKept           finished transactions still kept in memory
      * @param liveBytes              estimated bytes of unfinished transactions
      * @param maxLiveBytes           their bound, over which begin is refused

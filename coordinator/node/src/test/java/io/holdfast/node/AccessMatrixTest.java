@@ -43,10 +43,10 @@ class AccessMatrixTest {
             new Row("service worker viewer operator tenants", ServerOperationsTest.OPEN + "|" + GRPC + "Hello"),
             new Row("viewer operator tenants", "GET /api/v1/(session|topics|tenants)"),
             new Row("service operator tenants", "POST /api/json-rpc"
-                    + "|POST /api/v1/(gids|sagas|heartbeats|transactions(/x/(branches|decision|prepare|resolve|block))?)|"
+                    + "|POST /api/v1/(gids|sagas|heartbeats|transactions(/x/(branches|decision|prepare|resolve|block|signals))?)|"
                     + DTM + "(newGid|prepare(Workflow)?|submit|abort|register\\w*Branch|(un)?subscribe)|"
                     + GRPC
-                    + "(NewGids|Begin|Register|Bind|Decide|Prepare|Resolve|Heartbeat|Try|VerifyContext|Connect)"),
+                    + "(NewGids|Begin|Register|Bind|Decide|Prepare|Resolve|Signal|AwaitSignal|ReportResult|Heartbeat|Try|VerifyContext|Connect)"),
             new Row("service viewer operator tenants", "\\w+ /api/ping|GET /api/v1/transactions/x(/wait|/events)?|"
                     + DTM + "(version|query)|" + GRPC + "(Get|Wait|Watch)"),
             new Row("viewer operator tenants", "GET /api/v1/(overview|events|audit)"),
@@ -69,6 +69,7 @@ class AccessMatrixTest {
             POST /api/v1/transactions/zeta:1/decision {"decision":"cancel"}
             POST /api/v1/transactions/zeta:1/prepare {"callback":"branch:holdfast-commit@a"}
             POST /api/v1/transactions/zeta:1/resolve {"decision":"cancel"}
+            POST /api/v1/transactions/zeta:1/signals {"name":"paid","id":"1"}
             POST /api/v1/transactions/zeta:1/operator/pause {"reason":"test"}
             GET /api/v1/transactions/zeta:1
             GET /api/v1/transactions/zeta:1/wait
@@ -90,6 +91,9 @@ class AccessMatrixTest {
             POST /holdfast.v1.Coordinator/Decide gid:"zeta:1" decision:1
             POST /holdfast.v1.Coordinator/Prepare gid:"zeta:1" callback:"branch:holdfast-commit@a"
             POST /holdfast.v1.Coordinator/Resolve gid:"zeta:1" decision:1
+            POST /holdfast.v1.Coordinator/Signal gid:"zeta:1" name:"paid" id:"1"
+            POST /holdfast.v1.Coordinator/AwaitSignal gid:"zeta:1" branch_id:"01" step:1
+            POST /holdfast.v1.Coordinator/ReportResult gid:"zeta:1" branch_id:"01"
             POST /holdfast.v1.Coordinator/Get gid:"zeta:1"
             POST /holdfast.v1.Coordinator/Wait gid:"zeta:1"
             POST /holdfast.v1.Coordinator/Watch gid:"zeta:1"

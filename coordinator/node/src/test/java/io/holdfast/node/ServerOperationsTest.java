@@ -23,10 +23,10 @@ class ServerOperationsTest {
     static final String OPEN = "\\w+ /health/.*|(GET|HEAD) /console(/.*)?|(POST|DELETE) /api/v1/session";
     /** Stated independently of the table, so that granting another endpoint takes two deliberate changes. */
     private static final Pattern GRANTED = Pattern.compile(OPEN + "|\\w+ /(api/ping|api/json-rpc)"
-            + "|POST /api/v1/(gids|sagas|heartbeats|transactions(/x/(branches|decision|prepare|resolve|block))?)"
+            + "|POST /api/v1/(gids|sagas|heartbeats|transactions(/x/(branches|decision|prepare|resolve|block|signals))?)"
             + "|GET /api/v1/transactions/x(/wait|/events)?"
             + "|(?i:\\w+ /(api/dtmsvr|dtmgimp.Dtm)/(version|newGid|query|prepare(Workflow)?|submit|abort|register\\w*Branch))"
-            + "|POST /holdfast.v1.Coordinator/(NewGids|Begin|Register|Bind|Decide|Prepare|Resolve|Get|Wait|Watch|Heartbeat|Try|VerifyContext|Hello|Connect)");
+            + "|POST /holdfast.v1.Coordinator/(NewGids|Begin|Register|Bind|Decide|Prepare|Resolve|Signal|AwaitSignal|ReportResult|Get|Wait|Watch|Heartbeat|Try|VerifyContext|Hello|Connect)");
 
     /** Armeria binds gRPC methods and ping for every HTTP method. */
     static Set<HttpMethod> methods(Route route) {

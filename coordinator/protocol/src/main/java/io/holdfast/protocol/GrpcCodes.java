@@ -16,7 +16,7 @@ public final class GrpcCodes {
             case UNAUTHENTICATED -> Status.Code.UNAUTHENTICATED;
             case FORBIDDEN -> Status.Code.PERMISSION_DENIED;
             case NOT_FOUND -> Status.Code.NOT_FOUND;
-            case WRONG_STATE, DECISION_CONFLICT -> Status.Code.FAILED_PRECONDITION;
+            case WRONG_STATE, DECISION_CONFLICT, TOO_LATE -> Status.Code.FAILED_PRECONDITION;
             case MODE_CONFLICT, BUSINESS_KEY_CONFLICT, BRANCH_CONFLICT -> Status.Code.ALREADY_EXISTS;
             case OVERLOADED -> Status.Code.RESOURCE_EXHAUSTED;
             case UNSUPPORTED -> Status.Code.UNIMPLEMENTED;

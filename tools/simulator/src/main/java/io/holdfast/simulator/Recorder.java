@@ -68,6 +68,8 @@ final class Recorder {
                 yield reply -> {
                 };
             }
+            case Command.OfWorkflow ofWorkflow -> reply -> {
+            };
             case Command.Bind bind -> reply -> {
             };
             case Command.Answered answered -> reply -> {

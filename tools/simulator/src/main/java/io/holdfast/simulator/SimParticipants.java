@@ -35,6 +35,7 @@ final class SimParticipants {
     private final RandomGenerator random;
     private final Map<String, SimBranch> branches = new HashMap<>();
     private final Map<String, Participant> participants = new TreeMap<>();
+    private final Map<String, SimSignals> waits = new HashMap<>();
     private final Door door = new Door();
     private long calls;
     private final Set<List<String>> confirmed = new HashSet<>();
@@ -59,6 +60,11 @@ final class SimParticipants {
         this.trace = trace;
         this.truth = truth;
         this.random = random;
+    }
+
+    /** Makes the first action of a Saga wait. */
+    void waitsFor(String gid, SimSignals signals) {
+        waits.put(gid, signals);
     }
 
     void noteConfirmed(String gid, String branchId) {
@@ -226,6 +232,11 @@ final class SimParticipants {
     }
 
     private Participants.Result execute(String gid, String branchId, Operation operation) {
+        SimSignals wait = waits.get(gid);
+        if (wait != null && operation == Operation.ACTION && branchId.equals(SimTransaction.branchId(0))
+                && !wait.isOver()) {
+            return new Participants.Result.Ongoing("waiting");
+        }
         Participants.Result result = SimOwner.CALLBACK_IDS.contains(branchId)
                 ? Objects.requireNonNull(truth.owner(gid)).callback()
                 : branch(gid, branchId).deliver(operation);

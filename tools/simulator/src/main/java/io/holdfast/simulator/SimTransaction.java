@@ -58,6 +58,8 @@ final class SimTransaction {
     final boolean isJoined;
     /** Whether another coordinator runs the first action of this Saga and then hands it over. */
     final boolean isImported;
+    /** Whether the first action of this Saga waits for a signal. */
+    final boolean awaitsSignal;
 
     /**
      * @param hot          whether all branches are at the same host
@@ -80,6 +82,7 @@ final class SimTransaction {
         this.isJoined = (kind == Kind.TCC || kind == Kind.PREPARED_TCC) && number % JOINED_ONE_IN == 0;
         boolean saga = kind == Kind.SAGA;
         this.isImported = saga && withMessages && number % IMPORTED_ONE_IN == 3;
+        this.awaitsSignal = saga && withMessages && number % 2 == 0;
         this.policy = new CallPolicy(1_000, 200, 5_000, 500, saga && random.nextInt(4) == 0 ? 3 : 0);
         boolean concurrent = random.nextBoolean();
         this.order = switch (kind) {

@@ -96,6 +96,11 @@ public final class Simulation {
                             ? new SimWorkflow(world, requests, deal)
                             : new SimSender(world, requests, deal));
                 }
+                if (deal.awaitsSignal) {
+                    SimSignals signals = new SimSignals(world, requests, deal);
+                    world.participants.waitsFor(deal.gid, signals);
+                    signals.start(begins);
+                }
                 start(deal, "client " + i, begins);
                 if (hasRival) {
                     start(deal, "rival " + i, begins + later);

@@ -10,6 +10,7 @@ import io.holdfast.core.Branch;
 import io.holdfast.core.Branch.Progress;
 import io.holdfast.core.KindTerms;
 import io.holdfast.core.Transaction;
+import io.holdfast.core.Wait;
 import io.holdfast.engine.Coordinator.PendingCall;
 import io.holdfast.engine.Coordinator.TransactionView;
 import io.holdfast.engine.dispatch.Address;
@@ -100,6 +101,12 @@ public final class Diagnosis {
     }
 
     private String stateTextOfMode() {
+        if (transaction.isSuspended()) {
+            return WaitText.of(transaction);
+        }
+        if (transaction.hasSucceeded() && !transaction.state().isFinished()) {
+            return "all actions are done; calling the outcome listener";
+        }
         int all = transaction.branches().size();
         return switch (transaction.state()) {
             case TRYING -> "undecided: Try phase with " + counted(all, "branch", "branches");
@@ -178,6 +185,9 @@ public final class Diagnosis {
         if (transaction.isRejectedMessage()) {
             return WaitReason.REJECTED_MESSAGE;
         }
+        if (transaction.isSuspended()) {
+            return WaitReason.SUSPENDED;
+        }
         if (worst() == null) {
             return WaitReason.RECORDING;
         }
@@ -205,6 +215,7 @@ public final class Diagnosis {
             case FAILED_XA_COMMITTED -> needsRepair("The client committed an XA step that had failed");
             case UNDECIDED -> resources == null ? awaitedCaller() : resources.undecided();
             case RECORDING -> "The server is recording a participant's response.";
+            case SUSPENDED -> "The workflow is " + WaitText.of(transaction) + ".";
             case DELAYED -> kind.delay().orElseThrow();
             case CALL -> waitsFor(Objects.requireNonNull(worst())) + others() + ".";
             case BLOCKED -> whyBlocked(Objects.requireNonNull(resources));
@@ -334,6 +345,10 @@ public final class Diagnosis {
                             ? deadlineStillDecides()
                             : "; the decision is final")
                     + ".";
+        }
+        if (transaction.isSuspended()) {
+            return "The workflow continues when its wait ends, and no participant is called until then"
+                    + deadlineStillDecides() + ".";
         }
         return nextCallName() + " is called " + nextAttempt()
                 + ", then retried with a backoff of at most "
@@ -501,6 +516,10 @@ public final class Diagnosis {
     }
 
     private String owed(Operation operation, int branchIndex) {
+        Wait wait = transaction.workflow().waitOf(branchIndex);
+        if (wait != null && transaction.openWaits().contains(wait)) {
+            return WaitText.of(wait);
+        }
         PendingCall call = call(branchIndex);
         String name = resources == null
                 ? kind.name(operation)

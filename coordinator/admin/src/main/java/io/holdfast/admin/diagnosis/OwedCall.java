@@ -38,7 +38,7 @@ public final class OwedCall {
     /** The URL at which a branch has to be called now; empty if it has not. */
     static Optional<String> of(Transaction transaction, Branch branch) {
         Operation operation = transaction.state().operation();
-        return operation != null && branch.progress(operation) == Progress.OWED
+        return operation != null && branch.progress(operation) == Progress.OWED && !transaction.isSuspended()
                 ? Optional.of(branch.url(operation))
                 : Optional.empty();
     }

@@ -10,6 +10,7 @@ public enum WaitReason {
     FAILED_XA_COMMITTED,
     RECORDING,
     DELAYED,
+    SUSPENDED,
     CALL,
     BLOCKED,
     REJECTED_MESSAGE,

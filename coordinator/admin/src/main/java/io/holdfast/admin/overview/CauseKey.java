@@ -57,6 +57,9 @@ public record CauseKey(Overview.Party waitsFor, String target, String errorPatte
         if (needsRepair(transaction)) {
             return Overview.Party.REPAIR;
         }
+        if (transaction.isSuspended()) {
+            return Overview.Party.EVENT;
+        }
         return transaction.state() == State.TRYING ? Overview.Party.CALLER : Overview.Party.PARTICIPANT;
     }
 

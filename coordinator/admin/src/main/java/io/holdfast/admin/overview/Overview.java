@@ -18,6 +18,8 @@ public record Overview(Instant asOf, boolean complete, int unfinished, int needA
     public enum Party {
         PARTICIPANT,
         CALLER,
+        /** A workflow waits for a signal or sleeps. */
+        EVENT,
         /** An operator has paused the transaction. */
         OPERATOR,
         /** The transaction is held after a restore, until an operator has reviewed it. */

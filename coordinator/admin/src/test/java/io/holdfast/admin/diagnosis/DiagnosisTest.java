@@ -14,6 +14,7 @@ import io.holdfast.core.Hold;
 import io.holdfast.core.SagaOrder;
 import io.holdfast.core.Transaction;
 import io.holdfast.core.TransactionSpec;
+import io.holdfast.core.WorkflowState;
 import io.holdfast.engine.Coordinator.PendingCall;
 import io.holdfast.engine.Coordinator.TransactionView;
 import io.holdfast.engine.operations.Decisions;
@@ -217,6 +218,6 @@ class DiagnosisTest {
                 CallPolicy.NATIVE,
                 SagaOrder.SEQUENTIAL, Attributes.NONE);
         return new Transaction(terms, state, List.of(branches), "", Transactions.CREATED_MILLIS, 0, 0, 0, 0, paused, "",
-                List.of(), heartbeatAt, Hold.NONE);
+                List.of(), heartbeatAt, Hold.NONE, WorkflowState.NONE);
     }
 }

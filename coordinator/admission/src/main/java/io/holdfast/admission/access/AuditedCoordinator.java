@@ -107,6 +107,7 @@ final class AuditedCoordinator extends ForwardingCoordinator {
             case Command.Decide decide -> !isRoot() || session.usesRestApi()
                     && (decide.decision() == Decision.CANCEL || session.serverHasNamedTokens());
             case Command.Resolve resolve -> !isRoot() || session.usesRestApi();
+            case Command.SendSignal send -> !isRoot() || session.usesRestApi();
             default -> false;
         };
     }
@@ -123,6 +124,7 @@ final class AuditedCoordinator extends ForwardingCoordinator {
                 session.event(name(decide.decision()), List.of(decide.gid()), null, decide.reason());
             case Command.Resolve resolve ->
                 session.event(name(resolve.decision()), List.of(resolve.gid()), null, resolve.reason());
+            case Command.SendSignal send -> session.event("signal", List.of(send.gid()), null, send.name());
             case Command.Begin begin -> session.event("begin", List.of(begin.gid()), null, "");
             case Command.Register register -> session.event("register", List.of(register.gid()), null, "");
             default -> session.requestEvent();

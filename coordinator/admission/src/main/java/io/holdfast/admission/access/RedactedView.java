@@ -108,7 +108,7 @@ public final class RedactedView extends ForwardingCoordinator {
         return new Transaction(redact(full.terms()), full.state(), full.branches(), full.reason(),
                 full.updatedWallMillis(), full.decidedWallMillis(), full.finishedWallMillis(), full.progressAtMillis(),
                 full.failedAttempts(), full.paused(), full.attention(), full.audit(), full.heartbeatAtMillis(),
-                full.hold());
+                full.hold(), full.workflow().redacted());
     }
 
     private static TransactionSpec redact(TransactionSpec full) {

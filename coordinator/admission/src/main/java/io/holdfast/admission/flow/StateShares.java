@@ -92,6 +92,7 @@ public final class StateShares implements AdmissionStep {
             case Command.Register register -> register.tried().stream().map(Command.Tried::result);
             case Command.Decide decide -> decide.tryResults().stream().map(Command.TryResult::payload);
             case Command.Prepare prepare -> prepare.tryResults().stream().map(Command.TryResult::payload);
+            case Command.SendSignal send -> Stream.of(send.payload());
             case Command.RecordStep step -> Stream.of(step.result());
             default -> Stream.<Payload>empty();
         });

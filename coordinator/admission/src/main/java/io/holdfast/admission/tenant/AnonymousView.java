@@ -2,6 +2,7 @@ package io.holdfast.admission.tenant;
 
 import io.holdfast.admission.step.Chain;
 import io.holdfast.api.ErrorCode;
+import io.holdfast.api.internal.SignalAddress;
 import io.holdfast.api.internal.TenantNames;
 import io.holdfast.core.Command;
 import io.holdfast.core.Reply;
@@ -17,6 +18,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Keeps callers without credentials away from declared tenants. Otherwise, omitting or revoking a token would lift its restrictions. */
@@ -39,7 +41,11 @@ final class AnonymousView extends ForwardingCoordinator {
             return CompletableFuture.completedFuture(new Reply.Refused(ErrorCode.FORBIDDEN, refusal, null));
         }
         List<String> ids = switch (command) {
-            case Command.Begin begin -> List.of(begin.gid(), begin.attributes().businessKey());
+            case Command.Begin begin -> Stream.concat(Stream.of(begin.gid(), begin.attributes().businessKey()),
+                    begin.branches().stream()
+                            .flatMap(branch -> Stream.ofNullable(SignalAddress.tryParse(branch.forwardUrl())))
+                            .map(SignalAddress::gid))
+                    .toList();
             case Command.OfKind change -> List.of(change.gid());
             case Command.Heartbeat heartbeat -> heartbeat.gids();
             default -> List.of();

@@ -2,6 +2,7 @@ package io.holdfast.admission.tenant;
 
 import io.holdfast.admission.address.ReservedNames;
 import io.holdfast.api.internal.BranchAddress;
+import io.holdfast.api.internal.SignalAddress;
 import io.holdfast.api.internal.TenantNames;
 import io.holdfast.core.Attributes.Header;
 import io.holdfast.core.BranchSpec;
@@ -75,6 +76,10 @@ final class RoutingCheck {
     }
 
     private @Nullable String ofAddress(String address, boolean isSender) {
+        SignalAddress signal = SignalAddress.tryParse(address);
+        if (signal != null && tenant != null && !TenantNames.owns(tenant, signal.gid())) {
+            return "gid " + signal.gid() + " of a signal does not belong to tenant " + tenant;
+        }
         if (ReservedNames.occurInQuery(address)) {
             return "a participant's URL has a query parameter that only the coordinator may set; allowed: "
                     + ReservedNames.ALLOWED;

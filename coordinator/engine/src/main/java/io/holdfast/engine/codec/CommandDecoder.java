@@ -49,6 +49,9 @@ final class CommandDecoder {
                 var s = from.getRecordStep();
                 yield new Command.RecordStep(s.getGid(), KindCodec.step(s.getStep()), payload(s.getResult()));
             }
+            case SEND_SIGNAL -> WorkflowCodec.decode(from.getSendSignal());
+            case AWAIT_SIGNAL -> WorkflowCodec.decode(from.getAwaitSignal());
+            case REPORT_RESULT -> WorkflowCodec.decode(from.getReportResult());
             case ENLIST -> ResourceCodec.enlist(from.getEnlist());
             case REPORT -> ResourceCodec.report(from.getReport());
             case CONCLUDE ->
@@ -144,7 +147,8 @@ final class CommandDecoder {
 
     static SagaOrder order(io.holdfast.wire.log.v1.SagaOrder from) {
         return new SagaOrder(from.getConcurrent(),
-                from.getPredecessorsList().stream().map(p -> p.getBranchIndexList()).toList(), from.getReversed());
+                from.getPredecessorsList().stream().map(p -> p.getBranchIndexList()).toList(), from.getReversed(),
+                from.getEndsWithListener());
     }
 
     private static List<Command.TryResult> tryResults(List<io.holdfast.wire.log.v1.TryResult> from) {

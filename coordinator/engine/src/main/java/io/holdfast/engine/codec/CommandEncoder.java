@@ -62,6 +62,7 @@ public final class CommandEncoder {
             case Command.RecordStep record ->
                 to.setRecordStep(io.holdfast.wire.log.v1.RecordStep.newBuilder().setGid(record.gid())
                         .setStep(KindCodec.encode(record.step())).setResult(bytes(record.result())));
+            case Command.OfWorkflow ofWorkflow -> WorkflowCodec.encode(ofWorkflow, to);
             case Command.OfResources ofResources -> ResourceCodec.encode(ofResources, to);
             case Command.Answered answered -> to.setAnswered(answered(answered));
             case Command.AttemptFailed failed -> to.setAttemptFailed(io.holdfast.wire.log.v1.AttemptFailed.newBuilder()
@@ -125,7 +126,7 @@ public final class CommandEncoder {
 
     static io.holdfast.wire.log.v1.SagaOrder order(SagaOrder order) {
         var to = io.holdfast.wire.log.v1.SagaOrder.newBuilder().setConcurrent(order.concurrent())
-                .setReversed(order.reversed());
+                .setReversed(order.reversed()).setEndsWithListener(order.endsWithListener());
         order.predecessors().forEach(p -> to.addPredecessors(Predecessors.newBuilder().addAllBranchIndex(p)));
         return to.build();
     }

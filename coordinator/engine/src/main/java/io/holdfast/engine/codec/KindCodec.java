@@ -44,6 +44,7 @@ final class KindCodec {
         var to = io.holdfast.wire.log.v1.KindTerms.newBuilder().setKind(encode(terms.kind()));
         return (switch (terms) {
             case KindTerms.Plain plain -> to;
+            case KindTerms.Delayed delayed -> to.setDelayMillis(delayed.delayMillis());
             case KindTerms.Managed managed -> to.setManaged(ResourceCodec.encode(managed));
             case KindTerms.StateMachine machine -> {
                 to.setCallback(encode(machine.callback())).setDirection(ResourceCodec.encode(machine.direction()));
@@ -66,7 +67,9 @@ final class KindCodec {
             return ResourceCodec.managed(from.getManaged());
         }
         if (!from.hasCallback()) {
-            return new KindTerms.Plain(kind);
+            return from.getDelayMillis() == 0
+                    ? new KindTerms.Plain(kind)
+                    : new KindTerms.Delayed(kind, from.getDelayMillis());
         }
         Callback callback = callback(from.getCallback());
         return switch (kind) {

@@ -21,6 +21,7 @@ import io.holdfast.core.StoredValue;
 import io.holdfast.core.Transaction;
 import io.holdfast.core.TransactionSpec;
 import io.holdfast.core.Unfinished;
+import io.holdfast.core.WorkflowState;
 import io.holdfast.core.WorkflowStep;
 import io.holdfast.wire.store.v1.AuditLine;
 import io.holdfast.wire.store.v1.CutHeader;
@@ -158,6 +159,7 @@ public final class StoredDecoder {
         SagaOrder order = SagaOrder.SEQUENTIAL;
         KindTerms kindTerms = null;
         Hold hold = Hold.NONE;
+        WorkflowState workflow = WorkflowState.NONE;
         String paused = "";
         String attention = "";
         List<Transaction.Audit> audit = List.of();
@@ -185,6 +187,8 @@ public final class StoredDecoder {
                 case StoredTransaction.ORDER_FIELD_NUMBER ->
                     order = CommandDecoder.order(io.holdfast.wire.log.v1.SagaOrder.parseFrom(in.bytes()));
                 case StoredTransaction.HOLD_FIELD_NUMBER -> hold = hold(in.enumNumber());
+                case StoredTransaction.WORKFLOW_FIELD_NUMBER -> workflow = WorkflowCodec
+                        .decode(io.holdfast.wire.store.v1.WorkflowState.parseFrom(in.bytes()), texts);
                 case StoredTransaction.PAUSED_FIELD_NUMBER -> paused = in.text();
                 case StoredTransaction.ATTENTION_FIELD_NUMBER -> attention = in.text();
                 case StoredTransaction.AUDIT_FIELD_NUMBER -> {
@@ -204,7 +208,7 @@ public final class StoredDecoder {
         branches.replaceAll(branch -> LegacyKinds.withStep(terms.kindTerms(), branch));
         return new Transaction(terms, state(state), branches, reason, updatedWallMillis, decidedWallMillis,
                 finishedWallMillis, progressAtMillis, failedAttempts, paused, attention, audit, heartbeatAtMillis,
-                hold);
+                hold, workflow);
     }
 
     private static Hold hold(int number) throws InvalidProtocolBufferException {

@@ -94,6 +94,9 @@ public final class StoredEncoder {
         if (!spec.kindTerms().equals(KindTerms.of(spec.mode()))) {
             to.setKindTerms(KindCodec.encode(spec.kindTerms()));
         }
+        if (!transaction.workflow().isEmpty()) {
+            to.setWorkflow(WorkflowCodec.encode(transaction.workflow()));
+        }
         return to.build();
     }
 

@@ -33,6 +33,11 @@ public final class WellFormed {
                 yield problem == null ? headers(resolve.calls().headers()) : problem;
             }
             case Command.RecordStep record -> first("gid", record.gid(), "step id", record.step().id());
+            case Command.SendSignal send -> first("gid", send.gid(), "name", send.name(), "id", send.id());
+            case Command.Await await -> first("gid", await.gid(), "branch id", await.branchId(), "name", await.name(),
+                    "signal id", await.unreadableId());
+            case Command.ReportResult report ->
+                first("gid", report.gid(), "branch id", report.branchId(), "result", report.result());
             case Command.Enlist enlist -> enlist(enlist);
             case Command.Report report -> first("gid", report.gid(), "branch id", report.branchId());
             case Command.OfResources other -> first("gid", other.gid());

@@ -1,5 +1,6 @@
 package io.holdfast.engine.dispatch;
 
+import io.holdfast.api.Operation;
 import io.holdfast.engine.Clock;
 import java.util.TreeSet;
 import java.util.function.LongSupplier;
@@ -80,6 +81,9 @@ final class DelayedCalls {
 
     private long delayMillis(Task task) {
         long due = task.transaction.terms().dueWallMillis();
-        return due == 0 ? 0 : due - clock.wallMillis();
+        // In a Saga, neither the commit check nor a compensation waits.
+        boolean isExempt = task.operation == Operation.COMPENSATE
+                || task.operation == Operation.ACTION && task.branchIndex == 0;
+        return due == 0 || isExempt ? 0 : due - clock.wallMillis();
     }
 }

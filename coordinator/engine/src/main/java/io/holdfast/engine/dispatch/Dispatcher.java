@@ -1,5 +1,6 @@
 package io.holdfast.engine.dispatch;
 
+import io.holdfast.api.internal.SignalAddress;
 import io.holdfast.core.Attributes;
 import io.holdfast.core.CallPolicy;
 import io.holdfast.core.Outcome.Obligation;
@@ -237,6 +238,11 @@ public final class Dispatcher {
                     : outbox.body(task.transaction, task.branchIndex, task.operation);
         } catch (StorageException e) {
             outbox.ended(task, new Result.Unknown(Participants.Trouble.NO_BODY, String.valueOf(e.getMessage())));
+            return;
+        }
+        SignalAddress signal = SignalAddress.tryParse(task.url());
+        if (signal != null) {
+            SignalCalls.send(task, signal, body, outbox);
             return;
         }
         Attributes attributes = task.transaction.terms().attributes();

@@ -3,9 +3,11 @@ package io.holdfast.engine.dispatch;
 import io.holdfast.api.Operation;
 import io.holdfast.core.Command;
 import io.holdfast.core.Payload;
+import io.holdfast.core.Reply;
 import io.holdfast.core.Transaction;
 import io.holdfast.engine.Participants.Result;
 import io.holdfast.engine.StorageException;
+import java.util.concurrent.CompletableFuture;
 
 /** What the dispatcher needs from the engine. */
 public interface Outbox {
@@ -17,6 +19,9 @@ public interface Outbox {
     default void proposeSoon(Command command) {
         propose(command);
     }
+
+    /** Submits a command as a client would. */
+    CompletableFuture<Reply> submit(Command command);
 
     /** Logs the decision that a callback has returned. */
     void resolve(Transaction prepared, Command.Resolve decision);

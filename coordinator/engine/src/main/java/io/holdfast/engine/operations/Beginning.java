@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,10 +27,12 @@ import org.jspecify.annotations.Nullable;
  * @param graph          Saga: whether {@link NewBranch#after} defines the order of the actions
  * @param traceparent    empty for none
  * @param parentGid      the transaction that needs this one; empty for none
+ * @param delayMillis    for a Saga that starts with a commit check, the delay of its other actions; 0 for none
+ * @param endsWithListener see {@link SagaOrder#endsWithListener}
  */
 public record Beginning(String wire, String gid, String businessKey, Mode mode, @Nullable Long deadlineMillis,
         List<Label> labels, List<Header> headers, PolicyRequest policy, boolean graph, List<NewBranch> branches,
-        String traceparent, String parentGid) {
+        String traceparent, String parentGid, long delayMillis, boolean endsWithListener) {
 
     /** The label that stores {@link #parentGid}. It does not count towards the caller's labels. */
     public static final String PARENT_LABEL = "holdfast.parent";
@@ -67,9 +70,16 @@ public record Beginning(String wire, String gid, String businessKey, Mode mode, 
     /** The Java SDK cannot declare a kind, because earlier servers reject unknown fields. Its messages start with the commit check. */
     private KindTerms kindTerms(Attributes attributes) {
         BranchAddress first = mode == Mode.SAGA ? BranchAddress.tryParse(branches.getFirst().forwardUrl()) : null;
-        return first != null && first.name().equals(BranchAddress.COMMIT_CHECK) && !attributes.marksSaga()
+        boolean followsCommit = first != null && first.name().equals(BranchAddress.COMMIT_CHECK);
+        KindTerms terms = followsCommit && !attributes.marksSaga()
                 ? new KindTerms.Plain(TransactionKind.MESSAGE)
                 : KindTerms.of(mode);
+        if (delayMillis != 0 && !followsCommit) {
+            throw ApiProblem.field("delayMillis", "given", "only in a Saga that starts with a commit check");
+        }
+        return Bounds.number("delayMillis", delayMillis, 0, Bounds.MAX_DELAY_MILLIS) == 0
+                ? terms
+                : new KindTerms.Delayed(terms.kind(), delayMillis);
     }
 
     private long deadline() {
@@ -81,6 +91,10 @@ public record Beginning(String wire, String gid, String businessKey, Mode mode, 
     }
 
     private SagaOrder order() {
+        if (endsWithListener && (!graph || branches.isEmpty()
+                || Set.copyOf(branches.getLast().after()).size() != branches.size() - 1)) {
+            throw ApiProblem.field("endsWithListener", "true", "only in a graph whose last branch is after all others");
+        }
         if (!graph) {
             for (NewBranch branch : branches) {
                 if (!branch.after().isEmpty()) {
@@ -99,7 +113,7 @@ public record Beginning(String wire, String gid, String businessKey, Mode mode, 
         for (NewBranch branch : branches) {
             predecessors.add(branch.after().stream().map(earlier -> index(indexes, branch, earlier)).toList());
         }
-        SagaOrder order = new SagaOrder(true, predecessors);
+        SagaOrder order = new SagaOrder(true, predecessors, false, endsWithListener);
         String problem = order.problem(branches.size());
         if (!problem.isEmpty()) {
             throw ApiProblem.field("after", "a cycle, so the actions could never start", "no cycle");

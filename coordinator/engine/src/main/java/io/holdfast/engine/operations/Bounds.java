@@ -22,6 +22,9 @@ public final class Bounds {
     /** The size limit of a whole request, unless a server is configured otherwise. */
     public static final int DEFAULT_MAX_REQUEST_BYTES = 8 << 20;
     public static final int MAX_TRY_RESULT_BYTES = 64 << 10;
+    public static final int MAX_WORKFLOW_RESULT_BYTES = 64 << 10;
+    /** For the timeout of a wait, and the delay of a message: a hundred years. */
+    public static final long MAX_DELAY_MILLIS = 36_600L * 86_400_000;
     /** Limit for the gids of a heartbeat, and for the transactions of a page or of an operator's order. */
     public static final int MAX_AT_ONCE = 1_000;
     public static final int DEFAULT_PAGE = 100;

@@ -13,6 +13,9 @@ public final class Decisions {
 
     /** Null while there is no decision, or if an operator settled the transaction before one. */
     public static @Nullable Decision of(Transaction transaction) {
+        if (transaction.hasSucceeded()) {
+            return Decision.CONFIRM;
+        }
         State state = transaction.state();
         return state == State.SETTLED_BY_HAND ? beforeItWasSettled(transaction) : state.decision();
     }

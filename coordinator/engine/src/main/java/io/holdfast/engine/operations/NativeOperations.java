@@ -64,7 +64,10 @@ public final class NativeOperations {
     /** Begins a transaction, or returns the existing one with this gid or business key. */
     public CompletableFuture<Reply.Done> begin(Coordinator coordinator, Beginning beginning) {
         Command.Begin begin = beginning.command(beginning.gid().isEmpty() ? coordinator.newGid() : "", maxBranches);
-        return addresses.check(begin.gid(), begin.branches())
+        List<BranchSpec> called = begin.mode() == Mode.SAGA
+                ? WorkflowOperations.withoutSignals(begin.branches())
+                : begin.branches();
+        return addresses.check(begin.gid(), called)
                 .thenCompose(nothing -> submit(coordinator, begin))
                 .thenApply(done -> {
                     BranchSpec other = done.changed()
@@ -227,7 +230,7 @@ public final class NativeOperations {
         }
     }
 
-    private static CompletableFuture<Reply.Done> submit(Coordinator coordinator, Command command) {
+    static CompletableFuture<Reply.Done> submit(Coordinator coordinator, Command command) {
         return coordinator.submit(command).thenApply(NativeOperations::done);
     }
 

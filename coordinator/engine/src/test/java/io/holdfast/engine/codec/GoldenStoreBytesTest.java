@@ -18,6 +18,7 @@ import io.holdfast.core.StoredValue;
 import io.holdfast.core.Transaction;
 import io.holdfast.core.TransactionSpec;
 import io.holdfast.core.Unfinished;
+import io.holdfast.core.WorkflowState;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -103,7 +104,8 @@ class GoldenStoreBytesTest {
         meant.put("unfinished-heartbeat",
                 new Unfinished(
                         new Transaction(new TransactionSpec("", Mode.TCC, 0, 0, 0, 0, DEFAULTS, SEQUENTIAL, PLAIN),
-                                State.TRYING, List.of(), "", 0, 0, 0, 0, 0, "", "", List.of(), 7, Hold.NONE),
+                                State.TRYING, List.of(), "", 0, 0, 0, 0, 0, "", "", List.of(), 7, Hold.NONE,
+                                WorkflowState.NONE),
                         0));
         meant.put("header-with-values",
                 new Snapshot.Header(1, 2, 1_700_000_000_000L, 3, 3, new Limits(1_000_000, 4L << 30, 1_000, 0), 4,

@@ -60,7 +60,13 @@ final class RandomCommands {
             case 8 -> new Command.Boot(++bootNumber, random.nextLong(),
                     new Limits(1 + random.nextInt(1_000_000), 1 + (random.nextLong() >>> 1 >>> random.nextInt(62)),
                             1 + random.nextInt(1_000), random.nextInt(10)));
-            case 9 -> new Command.Heartbeat(some(this::gid));
+            case 9 -> switch (random.nextInt(4)) {
+                case 0 -> new Command.SendSignal(gid(), text(), text(), Payload.of(new byte[random.nextInt(9)]));
+                case 1 ->
+                    new Command.Await(gid(), text(), random.nextInt(9), text(), random.nextLong(86_400_000), text());
+                case 2 -> new Command.ReportResult(gid(), text(), text());
+                default -> new Command.Heartbeat(some(this::gid));
+            };
             case 10 -> new Command.PutValue("topics", gid(), text(), random.nextInt(3) * random.nextLong());
             case 11 -> new Command.Prepare(gid(), kinds().callback(), some(this::text),
                     some(() -> new Command.TryResult(text(), payload()))).ownedBy(text());

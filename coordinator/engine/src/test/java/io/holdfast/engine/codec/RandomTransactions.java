@@ -10,12 +10,16 @@ import io.holdfast.core.Command.OperatorAction;
 import io.holdfast.core.Finished;
 import io.holdfast.core.Hold;
 import io.holdfast.core.Limits;
+import io.holdfast.core.Payload;
 import io.holdfast.core.SagaOrder;
+import io.holdfast.core.Signal;
 import io.holdfast.core.Snapshot;
 import io.holdfast.core.StoredValue;
 import io.holdfast.core.Transaction;
 import io.holdfast.core.TransactionSpec;
 import io.holdfast.core.Unfinished;
+import io.holdfast.core.Wait;
+import io.holdfast.core.WorkflowState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -69,7 +73,16 @@ final class RandomTransactions {
         return new Transaction(terms, pick(State.values()), some(this::branch), text(), number(), number(), number(),
                 number(), random.nextInt(5), text(), text(), some(() -> new Transaction.Audit(number(),
                         pick(OperatorAction.values()), text(), text(), pick(State.values()))),
-                number(), Hold.NONE);
+                number(), Hold.NONE, random.nextBoolean() ? WorkflowState.NONE : workflow());
+    }
+
+    private WorkflowState workflow() {
+        return new WorkflowState(
+                some(() -> new Signal(text(), text(), Payload.of(new byte[random.nextInt(9)]), number(),
+                        random.nextBoolean())),
+                some(() -> new Wait(random.nextInt(9), random.nextInt(9), text(), number(), number(),
+                        pick(Wait.Status.values()), text())),
+                some(this::text), text());
     }
 
     private Branch branch() {

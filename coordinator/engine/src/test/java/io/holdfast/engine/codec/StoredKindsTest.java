@@ -18,6 +18,7 @@ import io.holdfast.core.SagaOrder;
 import io.holdfast.core.Transaction;
 import io.holdfast.core.TransactionSpec;
 import io.holdfast.core.Unfinished;
+import io.holdfast.core.WorkflowState;
 import io.holdfast.core.WorkflowStep;
 import io.holdfast.core.WorkflowStep.Phase;
 import java.util.HexFormat;
@@ -52,7 +53,7 @@ class StoredKindsTest {
         TransactionSpec terms = new TransactionSpec("g", Mode.TCC, 1, 1, 0, 0, CallPolicy.NATIVE, SagaOrder.REVERSE,
                 Attributes.NONE);
         Transaction written = new Transaction(terms, State.TRYING, List.of(branch), "", 1, 1, 0, 1, 0, "", "",
-                List.of(), 0, Hold.NONE);
+                List.of(), 0, Hold.NONE, WorkflowState.NONE);
 
         assertThat(encode(written)).contains("0408011801", "0a01627801");
         assertThat(decode(encode(written))).isEqualTo(written);
@@ -137,7 +138,7 @@ class StoredKindsTest {
                 attributes);
         return decode(
                 encode(new Transaction(terms, State.CONFIRMING, branches, "", 1, 1, 0, 1, 0, "", "", List.of(), 0,
-                        Hold.NONE)));
+                        Hold.NONE, WorkflowState.NONE)));
     }
 
     private static String encode(Transaction transaction) {

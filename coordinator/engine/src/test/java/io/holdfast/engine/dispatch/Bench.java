@@ -14,6 +14,7 @@ import io.holdfast.core.CallSummary;
 import io.holdfast.core.Command;
 import io.holdfast.core.Outcome.Obligation;
 import io.holdfast.core.Payload;
+import io.holdfast.core.Reply;
 import io.holdfast.core.SagaOrder;
 import io.holdfast.core.Transaction;
 import io.holdfast.core.TransactionSpec;
@@ -31,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -126,6 +128,11 @@ final class Bench {
                 return partitionsByTenant ? FairShare.NO_TENANT : TenantNames.of(transaction.gid());
             }
         }, new Outbox() {
+            @Override
+            public CompletableFuture<Reply> submit(Command command) {
+                throw new UnsupportedOperationException();
+            }
+
             @Override
             public void propose(Command command) {
                 proposed.add(command);

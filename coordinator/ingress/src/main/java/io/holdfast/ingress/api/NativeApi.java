@@ -7,6 +7,7 @@ import io.holdfast.admission.access.Session;
 import io.holdfast.admission.address.AddressGuard;
 import io.holdfast.admission.address.AddressRejected;
 import io.holdfast.api.ErrorCode;
+import io.holdfast.core.Command;
 import io.holdfast.core.Command.OperatorAction;
 import io.holdfast.core.Reply;
 import io.holdfast.core.Transaction;
@@ -16,11 +17,13 @@ import io.holdfast.engine.operations.ApiProblem;
 import io.holdfast.engine.operations.Bounds;
 import io.holdfast.engine.operations.NativeOperations;
 import io.holdfast.engine.operations.OperatorCommand;
+import io.holdfast.engine.operations.WorkflowOperations;
 import io.holdfast.runtime.Lifecycle;
 import io.holdfast.runtime.call.CommandLog;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -68,20 +71,35 @@ public final class NativeApi {
     /** As {@link #waitForEnd}, until the transaction is decided. */
     public CompletableFuture<Transaction> waitForDecision(Coordinator coordinator, String gid, long timeoutMillis,
             @Nullable CompletionStage<?> clientLeft) {
+        return waitUntil(now -> !now.state().isUndecided(), coordinator, gid, timeoutMillis, clientLeft);
+    }
+
+    /** After a timeout, gives the workflow a moment to show whether it waits for the signal again. */
+    public CompletableFuture<Reply.Done> signal(Coordinator coordinator, Command.SendSignal send) {
+        return WorkflowOperations.signal(coordinator, send)
+                .exceptionallyCompose(failure -> WorkflowOperations.isUndetermined(failure)
+                        ? waitUntil(now -> !now.mayAwaitAgain(send.name()), coordinator, send.gid(),
+                                WorkflowOperations.NEXT_WAIT_MILLIS, null)
+                                .thenCompose(now -> WorkflowOperations.signal(coordinator, send))
+                        : CompletableFuture.failedFuture(failure));
+    }
+
+    private CompletableFuture<Transaction> waitUntil(Predicate<Transaction> condition, Coordinator coordinator,
+            String gid, long timeoutMillis, @Nullable CompletionStage<?> clientLeft) {
         return waitFor(coordinator, gid, timeoutMillis, clientLeft, () -> {
-            CompletableFuture<@Nullable Transaction> decided = new CompletableFuture<>();
+            CompletableFuture<@Nullable Transaction> met = new CompletableFuture<>();
             var unused = operations.watch(coordinator, gid, now -> {
-                if (!now.state().isUndecided()) {
-                    decided.complete(now);
+                if (condition.test(now)) {
+                    met.complete(now);
                 }
             }).whenComplete((watch, failure) -> {
                 if (failure != null) {
-                    decided.completeExceptionally(failure);
+                    met.completeExceptionally(failure);
                 } else {
-                    var unusedToo = decided.whenComplete((state, cancelled) -> watch.end());
+                    var unusedToo = met.whenComplete((state, cancelled) -> watch.end());
                 }
             });
-            return decided;
+            return met;
         });
     }
 

@@ -13,6 +13,8 @@ import io.holdfast.engine.operations.Bounds;
 import io.holdfast.engine.operations.OperatorCommand;
 import io.holdfast.ingress.api.NativeApi;
 import io.holdfast.ingress.http.RequestMemory;
+import io.holdfast.rpc.v1.AwaitSignalReply;
+import io.holdfast.rpc.v1.AwaitSignalRequest;
 import io.holdfast.rpc.v1.BeginRequest;
 import io.holdfast.rpc.v1.BindReply;
 import io.holdfast.rpc.v1.BindRequest;
@@ -33,8 +35,10 @@ import io.holdfast.rpc.v1.OperateAllRequest;
 import io.holdfast.rpc.v1.OperateRequest;
 import io.holdfast.rpc.v1.PrepareRequest;
 import io.holdfast.rpc.v1.RegisterRequest;
+import io.holdfast.rpc.v1.ReportResultRequest;
 import io.holdfast.rpc.v1.ResolveRequest;
 import io.holdfast.rpc.v1.ServerFrame;
+import io.holdfast.rpc.v1.SignalRequest;
 import io.holdfast.rpc.v1.Transaction;
 import io.holdfast.rpc.v1.TransactionStatus;
 import io.holdfast.rpc.v1.TransactionSummary;
@@ -136,6 +140,21 @@ final class CoordinatorService extends CoordinatorImplBase {
     @Override
     public void resolve(ResolveRequest request, StreamObserver<TransactionStatus> observer) {
         answer(observer, coordinator -> operations.resolve(coordinator, request, metadata()));
+    }
+
+    @Override
+    public void signal(SignalRequest request, StreamObserver<TransactionStatus> observer) {
+        answer(observer, coordinator -> operations.signal(coordinator, request, metadata()));
+    }
+
+    @Override
+    public void awaitSignal(AwaitSignalRequest request, StreamObserver<AwaitSignalReply> observer) {
+        answer(observer, coordinator -> operations.await(coordinator, request, metadata()));
+    }
+
+    @Override
+    public void reportResult(ReportResultRequest request, StreamObserver<TransactionStatus> observer) {
+        answer(observer, coordinator -> operations.report(coordinator, request));
     }
 
     @Override

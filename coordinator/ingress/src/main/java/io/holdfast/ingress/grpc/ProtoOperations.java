@@ -1,12 +1,18 @@
 package io.holdfast.ingress.grpc;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedOutputStream;
 import io.holdfast.core.Command;
+import io.holdfast.core.Payload;
 import io.holdfast.core.Reply;
+import io.holdfast.core.Signal;
 import io.holdfast.engine.Coordinator;
 import io.holdfast.engine.Coordinator.ListQuery;
 import io.holdfast.engine.operations.Bounds;
+import io.holdfast.engine.operations.WorkflowOperations;
 import io.holdfast.ingress.api.NativeApi;
+import io.holdfast.rpc.v1.AwaitSignalReply;
+import io.holdfast.rpc.v1.AwaitSignalRequest;
 import io.holdfast.rpc.v1.BeginRequest;
 import io.holdfast.rpc.v1.BindReply;
 import io.holdfast.rpc.v1.BindRequest;
@@ -17,7 +23,9 @@ import io.holdfast.rpc.v1.HeartbeatRequest;
 import io.holdfast.rpc.v1.ListReply;
 import io.holdfast.rpc.v1.PrepareRequest;
 import io.holdfast.rpc.v1.RegisterRequest;
+import io.holdfast.rpc.v1.ReportResultRequest;
 import io.holdfast.rpc.v1.ResolveRequest;
+import io.holdfast.rpc.v1.SignalRequest;
 import io.holdfast.rpc.v1.Transaction;
 import io.holdfast.rpc.v1.TransactionStatus;
 import io.holdfast.rpc.v1.TransactionSummary;
@@ -109,6 +117,31 @@ final class ProtoOperations {
                 : api.waitForEnd(coordinator, done.transaction().gid(), waitMillis, null)
                         .thenApply(transaction -> ProtoViews.status(transaction, done.changed())))
                 .exceptionally(failure -> status(done));
+    }
+
+    CompletableFuture<TransactionStatus> signal(Coordinator coordinator, SignalRequest request, TraceContext metadata) {
+        return api.signal(tracing.forRequest(coordinator, metadata),
+                new Command.SendSignal(ProtoRequests.known(request).getGid(), request.getName(), request.getId(),
+                        Payload.of(request.getPayload().toByteArray())))
+                .thenApply(ProtoOperations::status);
+    }
+
+    CompletableFuture<AwaitSignalReply> await(Coordinator coordinator, AwaitSignalRequest request,
+            TraceContext metadata) {
+        Command.Await await = new Command.Await(ProtoRequests.known(request).getGid(), request.getBranchId(),
+                request.getStep(), request.getName(), request.getTimeoutMillis(), request.getUnreadableId());
+        return WorkflowOperations.await(tracing.forRequest(coordinator, metadata), await).thenApply(result -> {
+            AwaitSignalReply.Builder reply = AwaitSignalReply.newBuilder().setEnded(result.hasEnded());
+            Signal signal = result.signal();
+            return (signal == null
+                    ? reply
+                    : reply.setSignalId(signal.id()).setPayload(ByteString.copyFrom(signal.payload().bytes()))).build();
+        });
+    }
+
+    CompletableFuture<TransactionStatus> report(Coordinator coordinator, ReportResultRequest request) {
+        return WorkflowOperations.report(coordinator, new Command.ReportResult(ProtoRequests.known(request).getGid(),
+                request.getBranchId(), request.getResult())).thenApply(ProtoOperations::status);
     }
 
     CompletableFuture<Transaction> get(Coordinator coordinator, GetRequest request, Executor executor) {

@@ -71,7 +71,8 @@ final class ProtoRequests {
                 Objects.requireNonNullElse(ProtoEnum.MODE.optional(from.getModeValue()), Mode.TCC),
                 from.hasDeadlineMillis() ? from.getDeadlineMillis() : null, labels, trace.addedTo(headers),
                 from.hasPolicy() ? policy(from.getPolicy()) : PolicyRequest.DEFAULT, from.getGraph(),
-                branches(from.getBranchesList()), trace.traceparentOrNew(), from.getParentGid());
+                branches(from.getBranchesList()), trace.traceparentOrNew(), from.getParentGid(), from.getDelayMillis(),
+                from.getEndsWithListener());
     }
 
     private static PolicyRequest policy(CallPolicy from) {

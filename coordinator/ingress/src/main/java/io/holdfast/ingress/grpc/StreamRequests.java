@@ -90,6 +90,10 @@ final class StreamRequests implements ConnectStream.Handler {
                     .thenApply(status -> StreamReply.newBuilder().setStatus(status));
             case RESOLVE -> operations.resolve(coordinator, request.getResolve(), TraceContext.NONE)
                     .thenApply(status -> StreamReply.newBuilder().setStatus(status));
+            case SIGNAL -> operations.signal(coordinator, request.getSignal(), TraceContext.NONE)
+                    .thenApply(status -> StreamReply.newBuilder().setStatus(status));
+            case AWAIT_SIGNAL -> operations.await(coordinator, request.getAwaitSignal(), TraceContext.NONE)
+                    .thenApply(awaited -> StreamReply.newBuilder().setAwaited(awaited));
             case HEARTBEAT -> operations.heartbeat(coordinator, request.getHeartbeat())
                     .thenApply(alive -> StreamReply.newBuilder().setHeartbeat(alive));
             case GET -> operations.get(coordinator, request.getGet(), executor)
@@ -99,7 +103,7 @@ final class StreamRequests implements ConnectStream.Handler {
             case PING -> CompletableFuture
                     .completedFuture(StreamReply.newBuilder().setPong(Ping.getDefaultInstance()));
             case REQUEST_NOT_SET -> throw ApiProblem.field("request", "missing",
-                    "begin, register, bind, decide, prepare, resolve, heartbeat, get, wait, ping, try_branch");
+                    "begin, register, bind, decide, prepare, resolve, heartbeat, get, wait, ping, try_branch, signal, await_signal");
         };
     }
 }

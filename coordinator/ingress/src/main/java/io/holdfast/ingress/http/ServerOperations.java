@@ -35,10 +35,10 @@ public final class ServerOperations {
             .with(LISTING, GET, REST, "session", "topics", "tenants")
             .with(TRANSACTION, POST, REST, "gids", "transactions", "sagas", "heartbeats", "transactions/:gid/branches",
                     "transactions/:gid/decision", "transactions/:gid/prepare", "transactions/:gid/resolve",
-                    "transactions/:gid/block")
+                    "transactions/:gid/block", "transactions/:gid/signals")
             .with(QUERY, GET, REST, "transactions/:gid", "transactions/:gid/wait", "transactions/:gid/events")
             .with(TRANSACTION, POST, GRPC, "NewGids", "Begin", "Register", "Bind", "Decide", "Prepare", "Resolve",
-                    "Heartbeat", "Try", "VerifyContext", "Connect")
+                    "Signal", "AwaitSignal", "ReportResult", "Heartbeat", "Try", "VerifyContext", "Connect")
             .with(QUERY, POST, GRPC, "Get", "Wait", "Watch")
             .with(HANDSHAKE, POST, GRPC, "Hello")
             .with(LISTING, GET, REST, "transactions", "branches")

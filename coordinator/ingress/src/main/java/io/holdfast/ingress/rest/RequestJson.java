@@ -45,6 +45,7 @@ final class RequestJson {
     static final Set<String> DECISION = Set.of("decision", "reason", "tryResults", "givenUp");
     static final Set<String> PREPARE = Set.of("callback", "checkAfterMillis", "tryResults", "givenUp");
     static final Set<String> RESOLVE = Set.of("decision", "reason");
+    static final Set<String> SIGNAL = Set.of("name", "id", "payload");
     static final Set<String> HEARTBEAT = Set.of("gids");
     static final Set<String> OPERATOR = Set.of("reason", "actor", "confirmGid", "force");
     static final Set<String> BATCH = Set.of("filter", "gids", "dryRun", "reason", "actor", "confirmCount", "cursor");
@@ -71,7 +72,8 @@ final class RequestJson {
         return new Beginning(WIRE, gid(body), optional(body, "businessKey"), decided,
                 body.number("deadlineMillis", 0, Bounds.MAX_DEADLINE_MILLIS), body.textEntries("labels", Label::new),
                 trace.addedTo(body.textEntries("headers", Header::new)),
-                policy(body), order == ActionOrder.GRAPH, branches(body, decided), trace.traceparentOrNew(), parentGid);
+                policy(body), order == ActionOrder.GRAPH, branches(body, decided), trace.traceparentOrNew(), parentGid,
+                0, false);
     }
 
     private static String gid(JsonBody body) {
@@ -154,6 +156,11 @@ final class RequestJson {
 
     private static Payload result(String field, String branchId, JsonNode value) {
         return Payload.of(JsonBody.bytes(field + "." + ApiProblem.shown(branchId), value));
+    }
+
+    static Command.SendSignal signal(String gid, byte[] bytes) {
+        JsonBody body = JsonBody.parse(bytes, SIGNAL);
+        return new Command.SendSignal(gid, body.text("name"), body.text("id"), Payload.of(body.bytes("payload")));
     }
 
     static List<String> heartbeat(byte[] bytes) {

@@ -34,6 +34,7 @@ public final class RestEndpoints {
         routes.post(ONE + "/decision", "decide", withoutQuery(handlers::decide));
         routes.post(ONE + "/prepare", "prepare_tcc", withoutQuery(handlers::prepare));
         routes.post(ONE + "/resolve", "resolve_tcc", withoutQuery(handlers::resolve));
+        routes.post(ONE + "/signals", "signal", withoutQuery(handlers::signal));
         routes.post(ONE + "/block", "blockGid", withoutQuery(handlers::block));
         routes.post("/api/v1/heartbeats", "heartbeat", withoutQuery(handlers::heartbeat));
         routes.post(ONE + "/operator/{action}", "operate", withoutQuery(handlers::operate));

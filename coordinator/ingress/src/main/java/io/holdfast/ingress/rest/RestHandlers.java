@@ -91,6 +91,11 @@ final class RestHandlers {
                 done -> RestAnswers.state(done.transaction(), StatusView.after(done)));
     }
 
+    CompletableFuture<AggregatedHttpResponse> signal(RestRequest request) {
+        return answer(request, api.signal(request.coordinator(), RequestJson.signal(request.gid(), request.body())),
+                done -> RestAnswers.ok(StatusView.after(done)));
+    }
+
     CompletableFuture<AggregatedHttpResponse> block(RestRequest request) {
         return answer(request, api.operations().block(request.coordinator(), request.gid()), RestHandlers::begun);
     }

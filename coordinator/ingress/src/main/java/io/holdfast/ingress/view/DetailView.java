@@ -45,6 +45,7 @@ public record DetailView(
         @OmitEmpty Map<String, String> headers,
         @Nullable CallbackView callback,
         @OmitEmpty String result,
+        @OmitEmpty List<SignalView> signals,
         List<BranchView> branches,
         List<AuditView> audit) {
 
@@ -93,7 +94,10 @@ public record DetailView(
                 order == ActionOrder.GRAPH,
                 headers,
                 callback == null ? null : new CallbackView(callback.url(), AttemptsView.of(diagnosis.callback(), "")),
-                spec.kindTerms() instanceof KindTerms.Workflow workflow ? workflow.result() : "",
+                spec.kindTerms() instanceof KindTerms.Workflow workflow
+                        ? workflow.result()
+                        : transaction.workflow().result(),
+                transaction.workflow().signals().stream().map(SignalView::of).toList(),
                 IntStream.range(0, transaction.branches().size())
                         .mapToObj(index -> BranchView.of(transaction, index, diagnosis, locks)).toList(),
                 transaction.audit().stream().map(AuditView::of).toList());

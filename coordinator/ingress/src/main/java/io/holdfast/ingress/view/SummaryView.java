@@ -45,6 +45,7 @@ public record SummaryView(
         int branchesDone,
         @RestOnly @OmitEmpty Set<TransactionType> resourceTypes,
         String stateText,
+        @OmitEmpty List<WaitView> waits,
         @OmitEmpty String target,
         @OmitEmpty String lastError,
         @OmitEmpty Map<String, String> labels) {
@@ -82,6 +83,7 @@ public record SummaryView(
                 Diagnosis.branchesDone(transaction),
                 transaction.hasResources() ? types : Set.of(),
                 diagnosis.stateText(),
+                WaitView.of(transaction),
                 diagnosis.owedTarget(),
                 diagnosis.lastError(),
                 labels);

@@ -17,7 +17,7 @@ final class RetryableRequests {
     private static final String GRPC = "/holdfast.v1.Coordinator/";
     private static final Set<String> CALLS = Set.of("NewGids", "Register", "Bind", "Decide", "Prepare", "Resolve",
             "Get", "List", "Wait",
-            "Heartbeat", "VerifyContext", "Hello");
+            "Signal", "AwaitSignal", "ReportResult", "Heartbeat", "VerifyContext", "Hello");
 
     private RetryableRequests() {
     }

@@ -34,6 +34,9 @@ final class CommandText {
             case PREPARE -> command.getPrepare().getGid();
             case RESOLVE -> command.getResolve().getGid();
             case RECORD_STEP -> command.getRecordStep().getGid();
+            case SEND_SIGNAL -> command.getSendSignal().getGid();
+            case AWAIT_SIGNAL -> command.getAwaitSignal().getGid();
+            case REPORT_RESULT -> command.getReportResult().getGid();
             case ENLIST -> command.getEnlist().getGid();
             case REPORT -> command.getReport().getGid();
             case CONCLUDE -> command.getConclude().getGid();
@@ -62,6 +65,14 @@ final class CommandText {
                 yield "record " + word(step.getPhase()) + " of step " + step.getId()
                         + (step.getSucceeded() ? ": succeeded" : ": failed");
             }
+            case SEND_SIGNAL ->
+                "signal " + command.getSendSignal().getName() + ", id " + command.getSendSignal().getId();
+            case AWAIT_SIGNAL -> {
+                var wait = command.getAwaitSignal();
+                yield "step " + wait.getStep() + " of branch " + wait.getBranchId() + " waits "
+                        + wait.getTimeoutMillis() + " ms" + (wait.getName().isEmpty() ? "" : " for " + wait.getName());
+            }
+            case REPORT_RESULT -> "result of branch " + command.getReportResult().getBranchId();
             case ENLIST -> {
                 var resource = command.getEnlist().getResource();
                 yield "register " + word(resource.getType()) + " branch "

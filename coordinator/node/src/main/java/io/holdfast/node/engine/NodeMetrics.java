@@ -81,7 +81,8 @@ final class NodeMetrics implements MeterBinder {
                 figures -> figures.transactions().paused());
         gauge(registry, "holdfast.transactions.held", "Unfinished transactions that are held after a restore",
                 figures -> figures.transactions().held());
-        gauge(registry, "holdfast.transactions.oldest.seconds", "Age of the oldest unfinished transaction",
+        gauge(registry, "holdfast.transactions.oldest.seconds",
+                "Age of the oldest unfinished transaction without a wait or delay",
                 figures -> seconds(figures.transactions().oldestUnfinishedMillis()));
         gauge(registry, "holdfast.transactions.owed", "Transactions with a pending participant call",
                 figures -> figures.calls().transactionsOwed());

@@ -75,6 +75,8 @@ class TenantsTest {
             assertRefused(begin(acme, gid, ""), ErrorCode.FORBIDDEN);
             assertRefused(begin(acme, "acme:1", gid), ErrorCode.FORBIDDEN);
             assertRefused(cancel(acme, gid), ErrorCode.NOT_FOUND);
+            assertRefused(acme.submit(new Command.SendSignal(gid, "paid", "1", Payload.EMPTY)).join(),
+                    ErrorCode.NOT_FOUND);
             assertThat(acme.find(gid).join()).isNull();
             assertThat(acme.peek(gid).join()).isNull();
             assertThat(acme.whenFinished(gid)).isCompletedWithValue(null);
@@ -95,6 +97,7 @@ class TenantsTest {
         assertThat(acme.list(new ListQuery(List.of(), null, "acme:key", 0, 0, "", 1)).join().transactions()).isEmpty();
 
         BranchSpec foreign = branch("stock.1:tenant:zeta:");
+        assertRefused(begin(acme, "acme:1", "", at("signal:?to=zeta%3A1&name=paid")), ErrorCode.FORBIDDEN);
         assertRefused(begin(acme, "acme:1", "", foreign), ErrorCode.FORBIDDEN);
         assertThat(begin(acme, "acme:1", "", branch("stock.1:tenant:acme:"))).isInstanceOf(Reply.Done.class);
         assertRefused(acme.submit(new Command.Register("acme:1", List.of(foreign))).join(), ErrorCode.FORBIDDEN);

@@ -28,7 +28,8 @@ class OpenApiDocumentTest {
 
     private static final Set<String> REQUESTS = Set.of("BeginRequest", "SagaRequest", "CallPolicy", "Branch",
             "RegisterRequest", "SignInRequest",
-            "DecisionRequest", "PrepareRequest", "ResolveRequest", "HeartbeatRequest", "OperatorRequest",
+            "DecisionRequest", "PrepareRequest", "ResolveRequest", "SignalRequest", "HeartbeatRequest",
+            "OperatorRequest",
             "OperatorBatchRequest", "OperatorFilter");
 
     @Test
@@ -58,6 +59,7 @@ class OpenApiDocumentTest {
         assertThat(TestServer.CONTRACT.fields("DecisionRequest")).isEqualTo(sorted(RequestJson.DECISION));
         assertThat(TestServer.CONTRACT.fields("PrepareRequest")).isEqualTo(sorted(RequestJson.PREPARE));
         assertThat(TestServer.CONTRACT.fields("ResolveRequest")).isEqualTo(sorted(RequestJson.RESOLVE));
+        assertThat(TestServer.CONTRACT.fields("SignalRequest")).isEqualTo(sorted(RequestJson.SIGNAL));
         assertThat(TestServer.CONTRACT.fields("HeartbeatRequest")).isEqualTo(sorted(RequestJson.HEARTBEAT));
         assertThat(TestServer.CONTRACT.fields("OperatorRequest")).isEqualTo(sorted(RequestJson.OPERATOR));
         assertThat(TestServer.CONTRACT.fields("OperatorBatchRequest")).isEqualTo(sorted(RequestJson.BATCH));

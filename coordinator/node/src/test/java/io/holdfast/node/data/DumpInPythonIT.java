@@ -43,8 +43,8 @@ class DumpInPythonIT {
         assertThat(python.python(directory, "-c", SCRIPT).lines()).containsExactly("1 boot", "2 begin begin",
                 "3 register", "4 decide", "5 answered", "6 attempt_failed", "7 error_noted", "8 attention_needed", "9",
                 "10 operate", "11 answered",
-                "12 heartbeat activate put_value bind prepare wait_planned resolve record_step enlist report"
-                        + " conclude recover hold_unfinished");
+                "12 heartbeat activate put_value bind prepare await_signal send_signal report_result wait_planned"
+                        + " resolve record_step enlist report conclude recover hold_unfinished");
     }
 
     private void dump(String format, String file) throws Exception {

@@ -36,7 +36,7 @@ final class SampleLog {
     static final byte[] PAYLOAD = {0, -1, 'x'};
     static final int ENTRIES = 12;
     /** Two entries hold several commands. */
-    static final int LINES = ENTRIES + 13;
+    static final int LINES = ENTRIES + 16;
     private static final long FIRST_WALL_MILLIS = 1_700_000_000_000L;
     private static final FileLogOptions SMALL = new FileLogOptions(64 << 10, 4, 1 << 20);
 
@@ -63,6 +63,9 @@ final class SampleLog {
         append(log, ENTRIES, new Command.Heartbeat(List.of("three")), new Command.Activate(1),
                 new Command.PutValue("topics", "paid", "[1]", 0), new Command.Bind("three", "01", "branch:stock@a"),
                 new Command.Prepare("three", new Callback("http://a/check", 1), List.of()),
+                new Command.Await("three", "01", 1, "paid", 900_000, ""),
+                new Command.SendSignal("three", "paid", "p-1", Payload.EMPTY),
+                new Command.ReportResult("three", "01", "7"),
                 new Command.WaitPlanned("three", List.of(0), 61_000),
                 Command.Resolve.cancel("three", TransactionKind.TCC, "rolled back"),
                 new Command.RecordStep("four", new WorkflowStep("01", WorkflowStep.Phase.ACTION, true), Payload.EMPTY),

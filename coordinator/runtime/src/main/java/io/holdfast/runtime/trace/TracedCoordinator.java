@@ -7,6 +7,7 @@ import io.holdfast.core.Command;
 import io.holdfast.core.KindTerms;
 import io.holdfast.core.Reply;
 import io.holdfast.core.Transaction;
+import io.holdfast.core.Wait;
 import io.holdfast.engine.Coordinator;
 import io.holdfast.engine.ForwardingCoordinator;
 import io.holdfast.engine.operations.ApiProblem;
@@ -19,7 +20,7 @@ import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Records the begin, prepare or decision of one request. Callers get the engine's own future, so tracing cannot change a reply. */
+/** Records the begin, prepare, decision, wait or signal of one request. Callers get the engine's own future, so tracing cannot change a reply. */
 final class TracedCoordinator extends ForwardingCoordinator {
 
     private final Spans spans;
@@ -41,6 +42,8 @@ final class TracedCoordinator extends ForwardingCoordinator {
             case Command.Resolve resolve -> traced(resolve, "decide", resolve.decision());
             case Command.Conclude conclude -> traced(conclude, "decide", conclude.decision());
             case Command.Prepare prepare -> traced(prepare, "prepare", null);
+            case Command.Await await -> traced(await, "wait", null);
+            case Command.SendSignal send -> traced(send, "signal", null);
             default -> next.submit(command);
         };
     }
@@ -91,12 +94,29 @@ final class TracedCoordinator extends ForwardingCoordinator {
                 span = spans.start(builder, caller, transaction).setAttribute("txn.state", transaction.state().name());
                 Spans.describe(span, phase, transaction);
             }
+            if (command instanceof Command.OfWorkflow ofWorkflow) {
+                describe(span, ofWorkflow, transaction);
+            }
             if (decision != null) {
                 span.setAttribute("txn.decision", decision == Decision.CONFIRM ? "confirm" : "cancel");
             }
             end(span, reply, failure);
         });
         return result;
+    }
+
+    private static void describe(Span span, Command.OfWorkflow command, @Nullable Transaction saga) {
+        if (command instanceof Command.SendSignal send) {
+            span.setAttribute("txn.signal", send.name());
+        } else if (command instanceof Command.Await await && saga != null) {
+            Wait wait = saga.workflow().waitOf(saga.indexOf(await.branchId()));
+            if (!await.name().isEmpty()) {
+                span.setAttribute("txn.signal", await.name());
+            }
+            if (wait != null) {
+                span.setAttribute("txn.wait_until", Instant.ofEpochMilli(wait.untilWallMillis()).toString());
+            }
+        }
     }
 
     private static @Nullable Transaction transactionOf(@Nullable Reply reply) {

@@ -13,6 +13,7 @@ import io.holdfast.runtime.process.ShellText;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 
 /** The text of {@code tx show}. To show another field of the transaction, add a line to {@link #heading}. */
 final class TransactionText {
@@ -49,6 +50,7 @@ final class TransactionText {
         why();
         callback();
         branches();
+        signals();
         children();
         audit();
         next();
@@ -89,10 +91,12 @@ final class TransactionText {
         return transaction.has("callback") && text("state").equals(State.TRYING.name());
     }
 
-    /** Whether a submitted message is only waiting for its due time. */
+    /** Whether it is only waiting for its due time, a signal or a timer. */
     private boolean isDelayed() {
-        return transaction.has("dueAt") && Instant.parse(text("dueAt")).isAfter(now)
-                && text("state").equals(State.CONFIRMING.name()) && text("lastError").isEmpty() && !isServerPaused()
+        boolean isNotDue = transaction.has("dueAt") && Instant.parse(text("dueAt")).isAfter(now)
+                && text("state").equals(State.CONFIRMING.name());
+        return (isNotDue || Set.of("delayed", "suspended").contains(text("waitReason"))) && text("lastError").isEmpty()
+                && !isServerPaused()
                 && !transaction.path("paused").asBoolean() && !transaction.path("needsAttention").asBoolean();
     }
 
@@ -231,6 +235,15 @@ final class TransactionText {
             return Fields.NOTHING;
         }
         return (branch.path("alreadyDone").asBoolean() ? "already applied, reported " : "done ") + done;
+    }
+
+    private void signals() {
+        if (transaction.has("signals")) {
+            lines.add("");
+            lines.addAll(new Table(transaction.path("signals")).column("SIGNAL", "name").column("ID", "id")
+                    .column("SENT", signal -> ago(signal, "sentAt"))
+                    .column("RECEIVED", signal -> signal.path("received").asBoolean() ? "yes" : "no").lines());
+        }
     }
 
     private void children() {

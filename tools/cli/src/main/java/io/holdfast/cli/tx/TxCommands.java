@@ -22,7 +22,7 @@ public final class TxCommands extends CommandGroup {
         for (Object command : List.of(new TxOverviewCommand(), new TxListCommand(), new TxShowCommand(),
                 new TxAttemptsCommand(), new TxStepsCommand(), new TxPayloadCommand(), new RoutineAction.Retry(prompt),
                 new RoutineAction.Pause(prompt), new RoutineAction.Resume(prompt), new TxCancelCommand(prompt),
-                new TxConfirmCommand(), new TxSettleCommand(prompt), new CompleteXaCommand())) {
+                new TxSignalCommand(), new TxConfirmCommand(), new TxSettleCommand(prompt), new CompleteXaCommand())) {
             tx.addSubcommand(command);
         }
         return tx;

@@ -146,6 +146,11 @@ final class TxListCommand extends ReportCommand {
         }
         String target = Fields.text(one, "target");
         if (target.isEmpty()) {
+            if (one.has("waits")) {
+                JsonNode wait = one.path("waits").path(0);
+                return (wait.has("signal") ? "signal " + Fields.text(wait, "signal") : "a timer") + " until "
+                        + Fields.text(wait, "until");
+            }
             return Fields.text(one, "state").equals(State.TRYING.name()) ? "its caller" : "";
         }
         return one.has("lastError") ? target + ": " + Fields.text(one, "lastError") : target;

@@ -36,6 +36,8 @@ function describe({ id: cause, waitsFor, target, error }) {
     case 'repair':
       // Each one needs its own repair, so there is no command for all.
       return { title: t('Blocked until an operator repairs the data'), query: { cause }, button: nothing };
+    case 'event':
+      return { title: t('Waiting for a signal or timer'), query: { cause }, button: nothing };
     case 'caller':
       return { title: withTarget(t("Waiting for the caller's decision")), query: { show: 'undecided', target, cause }, button: nothing };
     default:

@@ -17,6 +17,7 @@ import { branchTable } from '../transaction/branches.js';
 import { diagnosis, remainingWork, stateLine } from '../transaction/diagnosis.js';
 import { sagaGraph } from '../transaction/graph.js';
 import { childrenView, PARENT_LABEL, relatedLinks } from '../transaction/related.js';
+import { signalTable } from '../transaction/waits.js';
 import { commandName, typesOf } from '../vocabulary.js';
 
 /** @param {Transaction} transaction */
@@ -90,6 +91,7 @@ function details(scope, latest, refresh) {
       ${sagaGraph(transaction, selected, select)}
       ${branches(transaction, history?.attempts ?? [], selected)}
       ${selected && selection?.view(selected, history)}
+      ${signalTable(transaction)}
       ${children()}
       <section class="rest">
         <div><h2>${t('Audit trail')}</h2>${auditTrail(transaction)}</div>

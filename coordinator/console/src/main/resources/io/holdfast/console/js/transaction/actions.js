@@ -56,7 +56,7 @@ export function transactionActions(latest, refresh) {
 
   const canCommand = () => hasRole('operator') && !latest().finished;
   const hasCalls = () => Boolean(latest().blocked) || pendingCalls(latest()).length > 0;
-  const canRetry = () => canCommand() && !latest().paused && hasCalls() && latest().waitReason !== 'delayed';
+  const canRetry = () => canCommand() && !latest().paused && hasCalls() && !['delayed', 'suspended'].includes(latest().waitReason ?? '');
 
   /** @param {'retry' | 'resume'} action */
   async function send(action) {

@@ -1,5 +1,5 @@
 // The state of a transaction, why it waits and what it has reserved.
-/** @import { Transaction } from '../types.js' */
+/** @import { Schemas, Transaction } from '../types.js' */
 import { language, t } from '../i18n.js';
 import { stateIcon } from '../icons.js';
 import { html, nothing } from '../lit.js';
@@ -9,6 +9,7 @@ import { sentence, text } from '../text.js';
 import { statusName } from '../vocabulary.js';
 import { completedBranches } from './branch-state.js';
 import { whyWaiting, withoutIntervention } from './explanation.js';
+import { awaitedEvent } from './waits.js';
 
 /** @param {Transaction} transaction */
 export function stateLine(transaction) {
@@ -25,9 +26,10 @@ export function stateLine(transaction) {
     </p>`;
 }
 
-/** @param {{paused: boolean, blocked?: boolean, rejectedMessage?: boolean, state: string, target?: string}} transaction */
-export function waitsFor({ paused, blocked, rejectedMessage, state, target }) {
+/** @param {Schemas['TransactionSummary']} transaction */
+export function waitsFor({ paused, blocked, rejectedMessage, state, target, waits }) {
   if (paused || blocked || rejectedMessage) return t('An operator');
+  if (!target && waits?.[0]) return awaitedEvent(waits[0]);
   return state === 'TRYING' ? t("The caller's decision") : text(target);
 }
 

@@ -6,6 +6,7 @@ import { countdown, duration } from '../format.js';
 import { language, rich, t } from '../i18n.js';
 import { serverText, text } from '../text.js';
 import { callName, currentCall, isPending, isStateMachine, resourceCallName } from './branch-state.js';
+import { awaitedEvent } from './waits.js';
 
 /** @typedef {Branch | Schemas['CallbackView']} Call */
 
@@ -79,6 +80,7 @@ function cause(transaction) {
     case 'rejected_message':
       return t('A receiver rejected the message after its sender committed. An operator must correct the data and settle it.');
     case 'recording': return t("The server is recording a participant's response.");
+    case 'suspended': return transaction.waits?.map(wait => rich('The workflow is waiting as planned: {0}.', awaitedEvent(wait)));
     case 'delayed': return t('The message is delayed and not due yet.');
     case 'blocked':
     case 'call': return branchCause(transaction);
@@ -125,13 +127,14 @@ function outlook(transaction) {
     return [t('A blocked branch is not retried automatically.'), state === 'CANCELLING' ? t('Its rows stay locked.') : ''];
   }
   if (transaction.rejectedMessage) return t('The message is not delivered again, and stays open until an operator settles it.');
-  const retries = paused ? '' : [
+  const isSuspended = transaction.waitReason === 'suspended';
+  const retries = paused || isSuspended ? '' : [
     nextCall(transaction.branches.filter(isPending)),
     t('Failed calls are retried with a backoff of at most {0}.', duration(retryCapMillis)),
   ];
   if (state !== 'RUNNING') return [retries, t('The decision is final.')];
   return [
-    retries,
+    isSuspended ? t('The workflow continues when its wait ends, and no participant is called until then.') : retries,
     retryLimit && !paused ? t('After {0} failed attempts, the Saga compensates.', retryLimit + 1) : '',
     deadline ? t('In {0}, the deadline expires and the Saga compensates.', deadline) : '',
   ];
