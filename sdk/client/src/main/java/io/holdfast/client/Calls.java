@@ -120,4 +120,14 @@ public interface Calls<P> {
 
     /** Adds a label that operators and tools can read. */
     P label(String name, String value);
+
+    /**
+     * Calls a listener of this application when the transaction is confirmed, cancelled or expires.
+     *
+     * @param listener the name of an {@link OnOutcome} method, or of a listener registered with {@link Holdfast#listen}
+     * @param key      the business key that it receives, such as an order id
+     * @throws IllegalArgumentException if there is no such listener
+     * @throws IllegalStateException if this builder already has one
+     */
+    P onOutcome(String listener, String key);
 }

@@ -1,7 +1,9 @@
 package io.holdfast.client;
 
 import io.holdfast.fence.Fence;
+import java.time.Duration;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Entry point for starting and querying global transactions. Instances are thread-safe; create one per application. The Spring Boot
@@ -56,6 +58,36 @@ public interface Holdfast extends AutoCloseable {
     Outcome<Void> status(String gid);
 
     /**
+     * As {@link #status}, with the return value of the Saga's workflow. If several of its workflows return a value, the last one counts.
+     *
+     * @throws IllegalArgumentException if the result cannot be read as this type
+     */
+    <T> Outcome<T> result(String gid, Class<T> type);
+
+    /** As {@link #result(String, Class)}, but first waits for the outcome, for at most this long. */
+    <T> Outcome<T> result(String gid, Class<T> type, Duration wait);
+
+    /**
+     * Sends a signal to the workflow of a Saga, at once and regardless of any open database transaction. It is kept until the workflow
+     * {@linkplain Workflow#await waits} for it. To send it only after a commit, use {@link Messages#signal}.
+     *
+     * @param value serializable as at most 64 KiB of JSON; null for none
+     * @param id    identifies the event, such as the id of a payment. A second signal with this name and id is ignored
+     * @throws io.holdfast.api.RejectedException with the code {@code too_late} if the workflow will not receive it
+     * @throws io.holdfast.api.NoTransactionException if the Saga does not exist
+     * @throws io.holdfast.api.UnknownOutcomeException if it may have been stored; retry with the same id
+     * @throws io.holdfast.api.UnavailableException if it was not stored, and a retry may succeed
+     * @throws IllegalArgumentException if an argument is invalid or too large, or the transaction is not a Saga
+     */
+    void signal(String gid, String name, @Nullable Object value, String id);
+
+    /**
+     * As {@link #signal(String, String, Object, String)}, with a new id for each call. A branch method or step uses the same ids again when it
+     * is retried.
+     */
+    void signal(String gid, String name, @Nullable Object value);
+
+    /**
      * Requests the cancellation of an undecided TCC transaction or Saga.
      *
      * @return the actual outcome, which is {@link Outcome.Confirmed} if the transaction was already confirmed
@@ -80,6 +112,15 @@ public interface Holdfast extends AutoCloseable {
      * @throws IllegalArgumentException if the contract is invalid, or if this client already has a participant for the branch
      */
     <B> B register(Class<B> contract, B participant, Fence fence);
+
+    /**
+     * Registers a listener for the transactions that name it in {@link Calls#onOutcome}. With Spring, use {@link OnOutcome}.
+     *
+     * @param name  follows the rules for the name of a branch, and differs from all of them
+     * @param fence makes the listener take effect once
+     * @throws IllegalArgumentException if the name is invalid or in use, or the fence is one for XA
+     */
+    void listen(String name, OutcomeListener listener, Fence fence);
 
     /**
      * Enables transactional messages for a database. Call this method once, at startup.

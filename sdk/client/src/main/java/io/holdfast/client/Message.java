@@ -1,12 +1,20 @@
 package io.holdfast.client;
 
 import java.sql.Connection;
+import java.time.Duration;
 
 /**
  * Builder for calls that are made after a database transaction commits. Failed calls are retried. If a call is rejected, the previous
  * calls are compensated, but the database transaction stays committed. Not thread-safe. See {@link Messages} for an example.
  */
 public interface Message extends Calls<Message> {
+
+    /**
+     * Makes the calls no earlier than this long after the commit. {@link Holdfast#cancel} withdraws the message until then.
+     *
+     * @param delay wall-clock time; zero or less for none
+     */
+    Message delay(Duration delay);
 
     /**
      * Sends the message as part of the current Spring-managed transaction. If the coordinator does not accept the message, that

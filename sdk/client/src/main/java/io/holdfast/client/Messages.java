@@ -3,6 +3,7 @@ package io.holdfast.client;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Entry point for transactional messages: calls that are made if and only if a database transaction commits. Unlike an outbox, they need
@@ -18,6 +19,14 @@ import java.util.function.LongConsumer;
  * }</pre>
  */
 public interface Messages {
+
+    /**
+     * Returns a builder for a new message that starts with a signal to the workflow of a Saga. It is retried until that Saga exists. If the
+     * signal is too late, the message is rejected with the code {@code too_late}; handle that with {@link Message#onOutcome}.
+     *
+     * @see Holdfast#signal
+     */
+    Message signal(String gid, String name, @Nullable Object value);
 
     /**
      * Returns a builder for a new message that starts with the given call.

@@ -27,4 +27,11 @@ public interface Saga extends Plan<Saga> {
      *         the database without a transaction of its own
      */
     String start();
+
+    /**
+     * As {@link #run}, with the return value of the Saga's workflow.
+     *
+     * @see Holdfast#result
+     */
+    <T> Outcome<T> call(Class<T> result);
 }

@@ -63,6 +63,15 @@ public interface TransactionContext {
      */
     Map<String, String> headers();
 
+    /**
+     * Adds a listener to the transaction of a body, as {@link Calls#onOutcome} does. Call it before the first branch, which may fail.
+     *
+     * @throws IllegalStateException if called in a branch method
+     */
+    default void onOutcome(String listener, String key) {
+        throw new IllegalStateException("onOutcome is available only in the body of a transaction");
+    }
+
     /** Sends one HTTP request. */
     interface Request<R> {
 

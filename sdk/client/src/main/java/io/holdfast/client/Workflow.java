@@ -3,6 +3,8 @@ package io.holdfast.client;
 import io.holdfast.api.OngoingException;
 import io.holdfast.api.RejectedException;
 import io.holdfast.fence.Fence;
+import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -72,6 +74,50 @@ public final class Workflow {
     public static <T extends @Nullable Object> T step(String name, Class<T> result, Callable<T> work,
             Consumer<? super T> undo) {
         return Implementations.INSTANCE.step(name, result, work, undo);
+    }
+
+    /**
+     * Waits for a signal, without occupying a thread or a connection. A signal that has arrived earlier is taken at once. Signals with the
+     * same name are received in their order, each by one wait.
+     * <p>
+     * The run ends here, and is replayed when the wait is over. Do not wait in a step, or rely on a {@code finally} block around the wait.
+     *
+     * @param name    1 to 100 characters
+     * @param timeout counts from the first time that the workflow reaches the wait. Zero or less only takes a signal that has arrived
+     * @return the value of the signal, or empty after the timeout
+     * @see Holdfast#signal
+     */
+    public static <T> Optional<T> await(String name, Class<T> type, Duration timeout) {
+        return Optional.ofNullable(Implementations.INSTANCE.await(name, type, timeout));
+    }
+
+    /** As {@link #await(String, Class, Duration)}, for a signal whose value does not matter. Returns whether it has arrived. */
+    public static boolean await(String name, Duration timeout) {
+        return Implementations.INSTANCE.await(name, timeout);
+    }
+
+    /** Waits for a duration, as {@link #await(String, Class, Duration)} does. Time does not pass while the coordinator is down. */
+    public static void sleep(Duration duration) {
+        Implementations.INSTANCE.sleep(duration);
+    }
+
+    /**
+     * Returns whether a code change applies to this workflow: false if it may already have passed this point without the change. The answer
+     * for a name is the same in every replay. Keep the call until all workflows that have reached it are finished.
+     *
+     * <pre>{@code
+     * void ship(Runnable checkAddress, Runnable print) {
+     *     if (Workflow.patched("check-address")) {
+     *         Workflow.step("check address", checkAddress);
+     *     }
+     *     Workflow.step("print label", print);
+     * }
+     * }</pre>
+     *
+     * @param name 1 to 100 characters
+     */
+    public static boolean patched(String name) {
+        return Implementations.INSTANCE.patched(name);
     }
 
     @SuppressWarnings("NullAway") // Void has no other value

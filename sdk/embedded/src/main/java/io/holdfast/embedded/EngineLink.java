@@ -7,6 +7,7 @@ import io.holdfast.client.internal.link.Answer;
 import io.holdfast.client.internal.link.BranchRequest;
 import io.holdfast.client.internal.link.Choice;
 import io.holdfast.client.internal.link.Link;
+import io.holdfast.client.internal.link.NewSignal;
 import io.holdfast.client.internal.link.NewTransaction;
 import io.holdfast.client.internal.link.NoAnswerException;
 import io.holdfast.client.internal.link.Participant;
@@ -15,9 +16,13 @@ import io.holdfast.client.internal.link.RefusedException;
 import io.holdfast.client.internal.link.Registration;
 import io.holdfast.client.internal.link.Timeline;
 import io.holdfast.client.internal.link.TransactionStatus;
+import io.holdfast.client.internal.link.WaitStatus;
+import io.holdfast.client.internal.link.WorkflowWait;
 import io.holdfast.core.Attributes;
 import io.holdfast.core.Command;
+import io.holdfast.core.Payload;
 import io.holdfast.core.Reply;
+import io.holdfast.core.Signal;
 import io.holdfast.core.Transaction;
 import io.holdfast.engine.Coordinator;
 import io.holdfast.engine.Coordinator.TransactionView;
@@ -28,12 +33,14 @@ import io.holdfast.engine.operations.Beginning;
 import io.holdfast.engine.operations.Bounds;
 import io.holdfast.engine.operations.Decisions;
 import io.holdfast.engine.operations.NativeOperations;
+import io.holdfast.engine.operations.WorkflowOperations;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -126,6 +133,44 @@ public class EngineLink implements Link {
     }
 
     @Override
+    public void signal(NewSignal signal) {
+        Command.SendSignal send = new Command.SendSignal(signal.gid(), signal.name(), signal.id(),
+                Payload.of(signal.payload()));
+        try {
+            execute(engine -> WorkflowOperations.signal(engine, send), ANSWER_LIMIT);
+        } catch (NoAnswerException e) {
+            if (e.getCause() == null || !WorkflowOperations.isUndetermined(e.getCause())) {
+                throw e;
+            }
+            waitFor(signal.gid(), now -> !now.mayAwaitAgain(signal.name()),
+                    Duration.ofMillis(WorkflowOperations.NEXT_WAIT_MILLIS));
+            execute(engine -> WorkflowOperations.signal(engine, send), ANSWER_LIMIT);
+        }
+    }
+
+    @Override
+    public WaitStatus awaitSignal(WorkflowWait wait) {
+        WorkflowOperations.WaitResult result = execute(engine -> WorkflowOperations.await(engine, new Command.Await(
+                wait.gid(), wait.branchId(), wait.step(), wait.name(), wait.timeout().toMillis(), wait.unreadableId())),
+                ANSWER_LIMIT);
+        Signal signal = result.signal();
+        return signal == null
+                ? WaitStatus.of(result.hasEnded(), "", new byte[0])
+                : new WaitStatus.Signalled(signal.id(), signal.payload().bytes().clone());
+    }
+
+    @Override
+    public void reportResult(String gid, String branchId, String result) {
+        execute(engine -> WorkflowOperations.report(engine, new Command.ReportResult(gid, branchId, result)),
+                ANSWER_LIMIT);
+    }
+
+    @Override
+    public String result(String gid) {
+        return view(gid).transaction().workflow().result();
+    }
+
+    @Override
     public @Nullable String label(String gid, String name) {
         return view(gid).transaction().terms().attributes().labels().stream()
                 .filter(label -> label.name().equals(name)).map(Attributes.Label::value).findFirst().orElse(null);
@@ -198,14 +243,20 @@ public class EngineLink implements Link {
     }
 
     private Transaction waitFor(String gid, Until until, Duration atMost) {
+        return until == Until.FINISHED
+                ? waitFor(gid, now -> now.state().isFinished(), capped(atMost))
+                : waitFor(gid, now -> !now.state().isUndecided(), atMost);
+    }
+
+    private Transaction waitFor(String gid, Predicate<Transaction> condition, Duration atMost) {
         CompletableFuture<Transaction> met = new CompletableFuture<>();
         Coordinator.Watch watch = execute(engine -> operations.watch(engine, gid, transaction -> {
-            if (until == Until.FINISHED ? transaction.state().isFinished() : !transaction.state().isUndecided()) {
+            if (condition.test(transaction)) {
                 met.complete(transaction);
             }
         }), ANSWER_LIMIT);
         try {
-            return runner.await(met, until == Until.FINISHED ? capped(atMost) : atMost);
+            return runner.await(met, atMost);
         } catch (TimeoutException e) {
             return view(gid).transaction();
         } catch (InterruptedException e) {

@@ -34,7 +34,8 @@ final class LinkRequests {
                 new Beginning.PolicyRequest(Math.toIntExact(transaction.callTimeout().toMillis()), null, null, null,
                         null),
                 transaction.isSaga(), branches(transaction.branches(), mode),
-                transaction.trace().traceparent(), transaction.parentGid());
+                transaction.trace().traceparent(), transaction.parentGid(), transaction.delay().toMillis(),
+                transaction.endsWithListener());
     }
 
     private static List<Attributes.Header> headers(TraceContext trace) {

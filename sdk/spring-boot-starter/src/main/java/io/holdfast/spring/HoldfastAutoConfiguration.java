@@ -18,6 +18,7 @@ import io.holdfast.spring.internal.participant.ClientBean;
 import io.holdfast.spring.internal.participant.ClientUsage;
 import io.holdfast.spring.internal.participant.EagerParticipants;
 import io.holdfast.spring.internal.participant.FinalParticipants;
+import io.holdfast.spring.internal.participant.OutcomeListeners;
 import io.holdfast.spring.internal.participant.ParticipantBeans;
 import io.holdfast.spring.internal.participant.ParticipantCalls;
 import io.holdfast.spring.internal.participant.ParticipantFences;
@@ -128,6 +129,12 @@ public class HoldfastAutoConfiguration {
     static ParticipantBeans holdfastParticipants(ObjectProvider<Holdfast> client,
             ObjectProvider<ParticipantFences> fences, SetupProblems problems) {
         return new ParticipantBeans(client, fences, problems);
+    }
+
+    @Bean
+    @Lazy(false)
+    static OutcomeListeners holdfastOutcomeListeners(ConfigurableListableBeanFactory beans) {
+        return new OutcomeListeners(beans);
     }
 
     @Bean

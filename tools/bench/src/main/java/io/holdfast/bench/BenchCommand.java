@@ -38,7 +38,8 @@ public final class BenchCommand implements Callable<Integer> {
             Map.entry("group", new GroupBench()), Map.entry("saga", new SagaBench(SagaBench.CALLERS)),
             Map.entry("dtm-saga", new DtmSagaBench(DtmSagaBench.CALLERS)),
             Map.entry("tcc", new TccBench(TccBench.CALLERS)),
-            Map.entry("platform", new PlatformBench()), Map.entry("tenants", new TenantsBench()),
+            Map.entry("signal", new SignalBench()), Map.entry("platform", new PlatformBench()),
+            Map.entry("tenants", new TenantsBench()),
             Map.entry("console", new ConsoleBench()), Map.entry("restart", new RestartBench(RestartBench.ROUNDS, true)),
             Map.entry("heap", new HeapBench()), Map.entry("cluster", new ClusterBench(ClusterBench.CALLERS)),
             Map.entry("overload", new OverloadBench(OverloadBench.SLOTS)));
@@ -47,7 +48,7 @@ public final class BenchCommand implements Callable<Integer> {
 
     private final String serverMain;
 
-    @Option(names = "--only", split = ",", paramLabel = "NAME", description = "Runs only these benchmarks: orders, orders-variants, commands, group, saga, dtm-saga, tcc, platform, tenants, console, restart, heap, cluster, overload.")
+    @Option(names = "--only", split = ",", paramLabel = "NAME", description = "Runs only these benchmarks: orders, orders-variants, commands, group, saga, dtm-saga, tcc, signal, platform, tenants, console, restart, heap, cluster, overload.")
     private List<String> only = List.of();
 
     @Option(names = "--seconds", defaultValue = "15", paramLabel = "N", description = "Measurement time in seconds for each side of a throughput benchmark, baseline and Holdfast; the order benchmarks use two thirds of it per row"

@@ -6,7 +6,9 @@ import io.holdfast.client.internal.propagation.Propagation;
 import io.holdfast.client.internal.spi.Implementation;
 import io.holdfast.client.internal.thread.Scope;
 import io.holdfast.client.internal.transaction.OutgoingRequest;
+import io.holdfast.client.internal.workflow.Waits;
 import io.holdfast.client.internal.workflow.WorkflowStep;
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
@@ -62,5 +64,25 @@ public final class ClientImplementation implements Implementation<Holdfast, Tran
     public <T extends @Nullable Object> T step(String name, Class<T> type, Callable<T> work,
             @Nullable Consumer<? super T> undo) {
         return WorkflowStep.inCurrentWorkflow(name, type, work, undo);
+    }
+
+    @Override
+    public <T> @Nullable T await(String name, Class<T> type, Duration timeout) {
+        return Waits.forValue(name, type, timeout);
+    }
+
+    @Override
+    public boolean await(String name, Duration timeout) {
+        return Waits.forSignal(name, timeout);
+    }
+
+    @Override
+    public void sleep(Duration duration) {
+        Waits.sleep(duration);
+    }
+
+    @Override
+    public boolean patched(String name) {
+        return WorkflowStep.isPatched(name);
     }
 }

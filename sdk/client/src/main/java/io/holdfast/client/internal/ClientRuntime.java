@@ -4,6 +4,7 @@ import io.holdfast.api.Operation;
 import io.holdfast.client.Holdfast;
 import io.holdfast.client.Messages;
 import io.holdfast.client.Outcome;
+import io.holdfast.client.OutcomeListener;
 import io.holdfast.client.Saga;
 import io.holdfast.client.Tcc;
 import io.holdfast.client.TenantSource;
@@ -17,11 +18,13 @@ import io.holdfast.client.internal.link.LinkProviders;
 import io.holdfast.client.internal.link.Participant;
 import io.holdfast.client.internal.message.CommitCheck;
 import io.holdfast.client.internal.message.MessageContext;
+import io.holdfast.client.internal.message.Signals;
 import io.holdfast.client.internal.outcome.Watcher;
 import io.holdfast.client.internal.outcome.Watchers;
 import io.holdfast.client.internal.participant.BranchScope;
 import io.holdfast.client.internal.participant.CoordinatorTransactions;
 import io.holdfast.client.internal.participant.DatabaseCheck;
+import io.holdfast.client.internal.participant.Listener;
 import io.holdfast.client.internal.participant.Offer;
 import io.holdfast.client.internal.participant.ParticipantAdvice;
 import io.holdfast.client.internal.participant.Participants;
@@ -38,6 +41,7 @@ import io.holdfast.client.internal.transaction.ClientContext;
 import io.holdfast.fence.Fence;
 import io.holdfast.fence.OpenTransactions;
 import java.lang.reflect.Proxy;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ExecutorService;
@@ -192,6 +196,30 @@ public final class ClientRuntime implements Holdfast, ClientContext, MessageCont
     }
 
     @Override
+    public <T> Outcome<T> result(String id, Class<T> type) {
+        return outcomes.withResult(status(id), type);
+    }
+
+    @Override
+    public <T> Outcome<T> result(String id, Class<T> type, Duration wait) {
+        String gid = gids.existing(id);
+        if (outcomes.statusOf(gid) instanceof Outcome.Pending && wait.compareTo(Duration.ZERO) > 0) {
+            var unused = outcomes.await(gid, Link.delayOf(wait));
+        }
+        return outcomes.withResult(outcomes.statusOf(gid), type);
+    }
+
+    @Override
+    public void signal(String gid, String name, @Nullable Object value, String id) {
+        Signals.send(this, gid, name, value, Objects.requireNonNull(id, "id"));
+    }
+
+    @Override
+    public void signal(String gid, String name, @Nullable Object value) {
+        Signals.send(this, gid, name, value, null);
+    }
+
+    @Override
     public Outcome<Void> cancel(String id) {
         return outcomes.cancel(gids.existing(id));
     }
@@ -227,6 +255,16 @@ public final class ClientRuntime implements Holdfast, ClientContext, MessageCont
         participants.add(offer);
         register(offer);
         return StandIn.of(contract);
+    }
+
+    @Override
+    public void listen(String name, OutcomeListener listener, Fence fence) {
+        Contract contract = Contract.ofListener(name);
+        Listener participant = new Listener(new Offer(contract, listener, ParticipantAdvice.NONE, fence,
+                participants.access(name, fence), watchers.of(name, link.deliveries()), link, tracing,
+                settings.timeouts().of(contract), 1, surroundings));
+        participants.add(participant);
+        register(participant);
     }
 
     @Override

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.components.WorkDirectory;
 import io.holdfast.examples.process.EmbeddedDatabase;
+import io.holdfast.tests.process.ApiWire;
 import io.holdfast.tests.process.Audit.Kept;
 import io.holdfast.tests.process.Crowd;
 import io.holdfast.tests.process.Eventually;
@@ -66,6 +67,7 @@ class RollingUpgradeIT {
                     kinds.open("mixed");
                     kinds.complete("mixed");
                     kinds.open("last");
+                    assertThat(signalError(group)).isEqualTo("unsupported");
                 }
             }
             Eventually.holds("every node has kept the id", LIMIT,
@@ -79,6 +81,7 @@ class RollingUpgradeIT {
             awaitProgress(crowd, shop);
             assertThat(group.id(2)).isEqualTo(id);
             isUpgrading.set(false);
+            Eventually.holds("signals are active", LIMIT, () -> signalError(group).equals("not_found"));
             kinds.complete("first");
             kinds.complete("last");
             for (String round : List.of("first", "mixed", "last")) {
@@ -95,6 +98,13 @@ class RollingUpgradeIT {
             System.out.println("UPGRADE: acknowledged=" + crowd.acknowledged() + " rounds=" + rounds.get()
                     + " orders=" + shop.orders() + " violations=" + violations.size());
             assertThat(violations).isEmpty();
+        }
+    }
+
+    private static String signalError(ServerGroup group) throws Exception {
+        try (ApiWire api = new ApiWire(group.get(group.awaitLeader()).url())) {
+            return api.post("transactions/nobody/signals", "{\"name\": \"paid\", \"id\": \"1\"}").json().path("code")
+                    .asText();
         }
     }
 

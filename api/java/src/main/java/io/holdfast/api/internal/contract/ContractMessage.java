@@ -15,7 +15,7 @@ public enum ContractMessage {
     C08("%s receives the %s of %s (%s). Declare it as: void %s(%s);"),
     C08_SEVERAL("%s receives the arguments of %s, so it needs the same parameter types and names in the same order."
             + " Declare it as: void %s(%s);"),
-    C09("%s returns %s, but a Saga discards the result of an action. Return void"),
+    C09("%s returns %s, but an action is complete when it returns. Return void, or the value itself"),
     C10("%s returns %s, but the reservation must be complete when the method returns. Return the value itself"),
     C10_SUSPEND("%s is a suspending function, but its work must be complete when it returns. Remove suspend"),
     C11("the parameters of %s are sent by name, but their names are missing from the class file. Compile the interface"

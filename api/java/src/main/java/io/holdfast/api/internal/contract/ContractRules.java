@@ -53,12 +53,16 @@ public final class ContractRules<M> {
         return new Result<>(List.copyOf(rules.violations), rules.entryPoint);
     }
 
+    public static boolean isBranchName(String name) {
+        return BRANCH_NAME.matcher(name).matches();
+    }
+
     private void checkHeader() {
         if (branch.isGeneric()) {
             report(ContractMessage.C15, branch.simpleName());
         }
         String name = branch.branchName();
-        if (name != null && !BRANCH_NAME.matcher(name).matches()) {
+        if (name != null && !isBranchName(name)) {
             report(ContractMessage.C16, name);
         }
         String timeout = branch.timeout();
@@ -149,7 +153,7 @@ public final class ContractRules<M> {
 
     private void checkSaga(MethodDeclaration<M> action) {
         entryPoint = action.source();
-        if (!action.result().isVoid()) {
+        if (action.result().wrapper() == ValueType.Wrapper.ASYNCHRONOUS) {
             report(action, ContractMessage.C09, action.name(), action.result().displayName());
         }
         checkSecondPhase(action, Role.COMPENSATE, ContractMessage.C06);

@@ -63,6 +63,11 @@ public final class SagaPlan extends CallPlan<Saga> implements Saga {
         return awaited(id, Mode.SAGA, () -> runAs(id));
     }
 
+    @Override
+    public <T> Outcome<T> call(Class<T> result) {
+        return client.outcomes().withResult(run(), result);
+    }
+
     private Outcome<Void> runAs(String id) {
         beginSaga(Scope.current());
         client.surroundings().requireNoUncommittedWork("a Saga runs");
@@ -233,14 +238,14 @@ public final class SagaPlan extends CallPlan<Saga> implements Saga {
         }
         List<NewBranch> branches = new ArrayList<>();
         branches.add(CommitCheck.stepOnAnyDatabase(digest()));
-        branches.addAll(Steps.of(client, id, stages, List.of(CommitCheck.STEP)));
+        branches.addAll(sagaBranches(id, List.of(CommitCheck.STEP)));
         return begin(id, bound, branches);
     }
 
     /** Their addresses may need a database that is down, which says nothing about an earlier attempt. */
     private List<NewBranch> steps(String id) {
         try {
-            return Steps.of(client, id, stages, List.of());
+            return sagaBranches(id, List.of());
         } catch (IllegalStateException e) {
             if (gid != null && Lookups.mayExist(client.link(), id)) {
                 throw new UnknownOutcomeException(id,

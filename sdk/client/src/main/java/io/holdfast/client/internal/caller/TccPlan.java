@@ -258,6 +258,7 @@ public final class TccPlan extends CallPlan<Tcc> implements Tcc {
     }
 
     private List<List<Planned>> planned = List.of();
+    private @Nullable Planned listener;
 
     /** Gives the branches of the plan their ids, and returns all of them. */
     private List<Planned> plan(OpenTransaction transaction) {
@@ -267,6 +268,10 @@ public final class TccPlan extends CallPlan<Tcc> implements Tcc {
                 .toList()).toList();
         List<Planned> all = new ArrayList<>();
         planned.forEach(all::addAll);
+        if (listening != null) {
+            listener = transaction.plan(listening.listener(), listening.key());
+            all.add(listener);
+        }
         return all;
     }
 
@@ -283,6 +288,9 @@ public final class TccPlan extends CallPlan<Tcc> implements Tcc {
     }
 
     private <T extends @Nullable Object> T inOrder(OpenTransaction transaction, Callable<T> body) throws Exception {
+        if (listener != null) {
+            transaction.withoutTry(listener);
+        }
         for (List<Planned> stage : planned) {
             new Stage(client, transaction).tryAll(stage);
         }

@@ -4,6 +4,9 @@ import io.holdfast.api.Branch;
 import io.holdfast.api.Operation;
 import io.holdfast.api.Try;
 import io.holdfast.api.internal.Durations;
+import io.holdfast.api.internal.contract.ContractRules;
+import io.holdfast.client.OutcomeListener;
+import io.holdfast.client.internal.link.Link;
 import io.holdfast.client.internal.payload.Arguments;
 import io.holdfast.client.internal.payload.Payloads;
 import java.lang.reflect.InvocationTargetException;
@@ -35,6 +38,20 @@ public record Contract(Class<?> type, String name, Duration timeout, Map<Operati
     /** @throws IllegalArgumentException if the interface is no contract; the message says what to write */
     public static Contract of(Class<?> type) {
         return KNOWN.get(type);
+    }
+
+    /**
+     * A listener passes its fence as an action does, whatever the outcome is.
+     *
+     * @throws IllegalArgumentException if the name is not valid for a branch
+     */
+    public static Contract ofListener(String name) {
+        if (!ContractRules.isBranchName(name)) {
+            throw new IllegalArgumentException("the name of a listener is \"" + name
+                    + "\"; allowed: 1 to 64 characters of a-z 0-9 . -, starting with a letter");
+        }
+        return new Contract(OutcomeListener.class, name, Link.DEFAULT_CALL_TIMEOUT,
+                Map.of(Operation.ACTION, OutcomeListener.class.getMethods()[0]), Rejections.NONE);
     }
 
     /** Whether an interface is a contract. */
@@ -77,12 +94,17 @@ public record Contract(Class<?> type, String name, Duration timeout, Map<Operati
         return !isSaga() && forward().getReturnType() != void.class;
     }
 
+    /** Whether the action returns something, which the starter of its Saga can ask for. */
+    public boolean returnsResult() {
+        return isSaga() && forward().getReturnType() != void.class;
+    }
+
     /** @throws IllegalArgumentException if an argument of the Try or action does not survive serialization */
     public Payloads.Snapshot input(@Nullable Object value) {
         return Arguments.snapshot(forward(), value);
     }
 
-    /** @throws IllegalArgumentException if the result of the Try does not survive serialization */
+    /** @throws IllegalArgumentException if the result of the Try or action does not survive serialization */
     public byte[] result(@Nullable Object value) {
         return Payloads.snapshot(value, forward().getGenericReturnType()).json();
     }

@@ -18,8 +18,20 @@ public interface Link extends AutoCloseable {
     /** The coordinator's timeout of a participant call, unless the transaction sets one. */
     Duration DEFAULT_CALL_TIMEOUT = Duration.ofSeconds(3);
 
+    /** The longest wait or delay that the coordinator accepts. */
+    Duration MAX_DELAY = Duration.ofDays(36_600);
+
     /** The coordinator limits {@link #callTry} to this. */
     Duration MAX_RELAY_TIMEOUT = Duration.ofSeconds(40);
+
+    /** The closest wait or delay that the coordinator accepts. */
+    static Duration delayOf(Duration wanted) {
+        if (wanted.isNegative()) {
+            return Duration.ZERO;
+        }
+        // Rounds up to milliseconds.
+        return wanted.compareTo(MAX_DELAY) > 0 ? MAX_DELAY : Duration.ofMillis(wanted.plusNanos(999_999).toMillis());
+    }
 
     /** A gid that was never used before. */
     String newGid();
@@ -59,6 +71,26 @@ public interface Link extends AutoCloseable {
      * @throws RefusedException with {@code MODE_CONFLICT} and the status unless it is a TCC that was prepared
      */
     TransactionStatus resolve(String gid, Choice choice);
+
+    /**
+     * Stores a signal, unless it is known.
+     *
+     * @throws RefusedException with {@code TOO_LATE} if the workflow will not receive it
+     */
+    void signal(NewSignal signal);
+
+    /**
+     * Begins the wait of a workflow, or reports how it has ended.
+     *
+     * @throws RefusedException with {@code WRONG_STATE} if the action no longer runs, or has reached a later wait
+     */
+    WaitStatus awaitSignal(WorkflowWait wait);
+
+    /** Stores the return value of a running workflow, as JSON. */
+    void reportResult(String gid, String branchId, String result);
+
+    /** The stored result of a Saga, as JSON; empty for none. */
+    String result(String gid);
 
     /** The value of a label of a transaction; null if it has none of this name. */
     @Nullable

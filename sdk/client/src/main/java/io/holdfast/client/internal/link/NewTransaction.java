@@ -15,10 +15,11 @@ import java.util.Map;
  * @param parentGid the enclosing transaction; empty for none
  * @param callTimeout the timeout of each call that the coordinator makes
  * @param isFirstAttempt whether the gid was generated for this request, so that the coordinator cannot know it
+ * @param delay    of a message: the time until its receivers are called
  */
 public record NewTransaction(String gid, boolean isSaga, Duration deadline, Map<String, String> labels,
         List<NewBranch> branches, Duration limit, TraceContext trace, String parentGid, Duration callTimeout,
-        boolean isFirstAttempt) {
+        boolean isFirstAttempt, Duration delay) {
     public NewTransaction {
         labels = Map.copyOf(labels);
         branches = List.copyOf(branches);
@@ -26,23 +27,33 @@ public record NewTransaction(String gid, boolean isSaga, Duration deadline, Map<
 
     public NewTransaction(String gid, boolean isSaga, Duration deadline, Map<String, String> labels,
             List<NewBranch> branches, Duration limit) {
-        this(gid, isSaga, deadline, labels, branches, limit, TraceContext.NONE, "", Link.DEFAULT_CALL_TIMEOUT, false);
+        this(gid, isSaga, deadline, labels, branches, limit, TraceContext.NONE, "", Link.DEFAULT_CALL_TIMEOUT, false,
+                Duration.ZERO);
     }
 
     public NewTransaction traced(TraceContext context, String parent) {
         return context.isEmpty() && parent.isEmpty()
                 ? this
                 : new NewTransaction(gid, isSaga, deadline, labels, branches, limit, context, parent, callTimeout,
-                        isFirstAttempt);
+                        isFirstAttempt, delay);
     }
 
     public NewTransaction withCallTimeout(Duration timeout) {
         return new NewTransaction(gid, isSaga, deadline, labels, branches, limit, trace, parentGid, timeout,
-                isFirstAttempt);
+                isFirstAttempt, delay);
     }
 
     public NewTransaction withFirstAttempt(boolean isFirst) {
         return new NewTransaction(gid, isSaga, deadline, labels, branches, limit, trace, parentGid, callTimeout,
-                isFirst);
+                isFirst, delay);
+    }
+
+    public NewTransaction withDelay(Duration time) {
+        return new NewTransaction(gid, isSaga, deadline, labels, branches, limit, trace, parentGid, callTimeout,
+                isFirstAttempt, time);
+    }
+
+    public boolean endsWithListener() {
+        return !branches.isEmpty() && branches.get(branches.size() - 1).role() == NewBranch.Role.AFTER_SUCCESS;
     }
 }

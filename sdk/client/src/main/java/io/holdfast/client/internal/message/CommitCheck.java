@@ -2,6 +2,7 @@ package io.holdfast.client.internal.message;
 
 import io.holdfast.api.Operation;
 import io.holdfast.api.internal.BranchAddress;
+import io.holdfast.api.internal.SignalAddress;
 import io.holdfast.client.Message;
 import io.holdfast.client.Messages;
 import io.holdfast.client.internal.framework.CommitMarkers;
@@ -10,6 +11,7 @@ import io.holdfast.client.internal.link.Answer;
 import io.holdfast.client.internal.link.BranchRequest;
 import io.holdfast.client.internal.link.NewBranch;
 import io.holdfast.client.internal.link.Participant;
+import io.holdfast.client.internal.outcome.WorkflowRules;
 import io.holdfast.client.internal.participant.BranchScope;
 import io.holdfast.client.internal.participant.FenceAccess;
 import io.holdfast.client.internal.thread.Scope;
@@ -33,6 +35,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -170,6 +173,13 @@ public final class CommitCheck implements Participant, Messages, CommitMarkers {
     @Override
     public Message then(LongConsumer branch, long input) {
         return new MessagePlan(client, this).then(branch, input);
+    }
+
+    @Override
+    public Message signal(String gid, String name, @Nullable Object value) {
+        return new MessagePlan(client, this).startingWith(
+                new SignalAddress(client.gids().existing(gid), WorkflowRules.requireName("signal", name)),
+                Signals.payload(name, value));
     }
 
     @Override

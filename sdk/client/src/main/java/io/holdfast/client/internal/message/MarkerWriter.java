@@ -149,8 +149,8 @@ abstract class MarkerWriter implements Commits.Sender {
     private NewTransaction saga(String gid, String digest, Connection transaction) throws SQLException {
         List<NewBranch> branches = new ArrayList<>();
         branches.add(check.step(digest, transaction));
-        branches.addAll(Steps.of(client, gid, calls.stages, List.of(CommitCheck.STEP)));
+        branches.addAll(calls.sagaBranches(gid, List.of(CommitCheck.STEP)));
         return new NewTransaction(gid, true, deadline, calls.labels, branches, Link.ANSWER_LIMIT)
-                .withCallTimeout(Steps.callTimeout(client, calls.stages));
+                .withCallTimeout(Steps.callTimeout(client, calls.stages)).withDelay(calls.delay());
     }
 }

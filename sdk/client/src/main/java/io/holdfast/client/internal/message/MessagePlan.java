@@ -1,17 +1,26 @@
 package io.holdfast.client.internal.message;
 
+import io.holdfast.api.internal.SignalAddress;
 import io.holdfast.client.Message;
+import io.holdfast.client.internal.link.Link;
+import io.holdfast.client.internal.link.NewBranch;
 import io.holdfast.client.internal.participant.BranchScope;
+import io.holdfast.client.internal.payload.Payloads;
 import io.holdfast.client.internal.plan.CallList;
 import io.holdfast.client.internal.plan.Capture;
 import io.holdfast.client.internal.plan.Steps;
 import io.holdfast.client.internal.thread.Restriction;
 import io.holdfast.client.internal.thread.Scope;
 import io.holdfast.client.internal.transaction.ClientContext;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A message and the choice of its gid. That is unique, unless it is explicit, or a branch sends the message outside the transaction of its
@@ -20,6 +29,9 @@ import java.util.UUID;
 final class MessagePlan extends CallList<Message> implements Message {
 
     private final CommitCheck commits;
+    /** The first action, if the message starts with a signal. */
+    private @Nullable NewBranch signal;
+    private Duration delay = Duration.ZERO;
 
     MessagePlan(ClientContext client, CommitCheck commits) {
         super(client);
@@ -34,6 +46,42 @@ final class MessagePlan extends CallList<Message> implements Message {
     @Override
     public void check(Capture.Call call) {
         Steps.check(call, "a message");
+    }
+
+    Message startingWith(SignalAddress to, byte[] payload) {
+        signal = new NewBranch("signal", to.toString(), payload, List.of(), NewBranch.Role.SIGNAL);
+        return this;
+    }
+
+    @Override
+    protected List<NewBranch> actions(String id, List<String> first) {
+        if (signal == null) {
+            return super.actions(id, first);
+        }
+        List<NewBranch> actions = new ArrayList<>(List.of(signal.after(first)));
+        if (!stages.isEmpty()) {
+            actions.addAll(super.actions(id, List.of(signal.branchId())));
+        }
+        return actions;
+    }
+
+    @Override
+    protected void addTo(MessageDigest digest) {
+        if (signal != null) {
+            digest.update((signal.address() + "\n").getBytes(StandardCharsets.UTF_8));
+            digest.update(Payloads.canonical(signal.payload()));
+        }
+    }
+
+    @Override
+    public Message delay(Duration time) {
+        delay = Link.delayOf(time);
+        return this;
+    }
+
+    @Override
+    public Duration delay() {
+        return delay;
     }
 
     @Override
@@ -55,6 +103,10 @@ final class MessagePlan extends CallList<Message> implements Message {
         begin();
         Restriction.requireNone("a message is sent");
         markIfAfterCommit();
+        if (listening != null) {
+            // The application handles a rejection, so no operator has to.
+            markAsSaga();
+        }
         return new MarkerWriter(commits, this, Duration.ZERO) {
             @Override
             OutgoingMessage mark(Connection transaction) throws SQLException {

@@ -86,7 +86,10 @@ public final class Outcomes {
             case CONFIRMING, CONFIRMED -> new Confirmed<>(status.gid(), nothing(), state.isFinished());
             case CANCELLING, COMPENSATING, CANCELLED -> cancelled(status);
             case SETTLED_BY_HAND -> settled(status);
-            case TRYING, RUNNING -> new Pending<>(status.gid(), "the transaction is not decided yet");
+            // A Saga runs until its listener has been called.
+            case TRYING, RUNNING -> status.decision() == Decision.CONFIRM
+                    ? new Confirmed<>(status.gid(), nothing(), false)
+                    : new Pending<>(status.gid(), "the transaction is not decided yet");
         };
     }
 

@@ -1,6 +1,7 @@
 package io.holdfast.client.internal.outcome;
 
 import io.holdfast.api.RejectedException;
+import io.holdfast.client.OutcomeEvent;
 import io.holdfast.client.internal.link.Answer;
 import java.sql.SQLException;
 import java.util.Objects;
@@ -16,6 +17,8 @@ public final class Reasons {
     private static final int MAX_CHARS = 1_024;
     private static final int MAX_CAUSES = 20;
     private static final Pattern REJECTED = Pattern.compile("\\[([A-Za-z0-9._-]{1,64})] (.*)", Pattern.DOTALL);
+    /** The reason that the coordinator records when a deadline passes. It is stored, and dtm's clients rely on it. */
+    private static final Pattern EXPIRED = Pattern.compile("Timeout after [0-9.]+ seconds");
 
     private Reasons() {
     }
@@ -64,5 +67,17 @@ public final class Reasons {
         }
         Answer.Rejected no = Answer.Rejected.told(parts.group(1), parts.group(2));
         return new RejectedException(no.code(), no.why());
+    }
+
+    /** What a listener is told about a transaction that was cancelled for this reason. */
+    public static OutcomeEvent cancellation(String gid, String key, String reason) {
+        RejectedException no = rejection(reason);
+        if (no != null) {
+            return new OutcomeEvent(gid, key, OutcomeEvent.Status.CANCELLED, no.code(),
+                    String.valueOf(no.getMessage()));
+        }
+        return new OutcomeEvent(gid, key,
+                EXPIRED.matcher(reason).matches() ? OutcomeEvent.Status.EXPIRED : OutcomeEvent.Status.CANCELLED, "",
+                reason);
     }
 }

@@ -1,6 +1,7 @@
 package io.holdfast.client.internal.outcome;
 
 import io.holdfast.api.OngoingException;
+import io.holdfast.api.internal.SignalAddress;
 import io.holdfast.fence.internal.workflow.RecordedSteps;
 
 /** Restricts what the current thread may do while it runs a workflow. */
@@ -33,5 +34,15 @@ public final class WorkflowRules {
                     what + " cannot begin in a workflow, where a crash would cancel it. Run it in the action of"
                             + " a Saga, and start() that Saga from a step");
         }
+    }
+
+    /** @throws IllegalArgumentException unless it is a valid name of a signal or patch */
+    public static String requireName(String what, String name) {
+        if (name.isBlank() || name.length() > SignalAddress.MAX_NAME_CHARS
+                || name.chars().anyMatch(Character::isISOControl)) {
+            throw new IllegalArgumentException("the name of a " + what + " is \"" + name + "\"; allowed: 1 to "
+                    + SignalAddress.MAX_NAME_CHARS + " characters, not only blanks, and no control characters");
+        }
+        return name;
     }
 }

@@ -78,6 +78,13 @@ public final class BranchRouting {
         }
     }
 
+    /** The address for a first call after the decision, when no route can be recorded any more; empty to let the tenant choose. */
+    static String afterDecision(BranchAddress address) {
+        return address.origin().isEmpty() || address.origin().equals(UNFENCED)
+                ? ""
+                : address.withRoute(address.origin()).toString();
+    }
+
     /** A caller that selects nothing has not chosen the default target. Its action follows the gid's tenant, as its Try would. */
     private boolean isLeftToTenant() throws SQLException {
         if (!routes.isSelectable() || tenants.areRestorable() || routes.hasSelection()) {

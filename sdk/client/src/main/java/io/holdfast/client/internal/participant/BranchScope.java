@@ -4,6 +4,7 @@ import io.holdfast.api.Operation;
 import io.holdfast.client.internal.contract.Rejections;
 import io.holdfast.client.internal.framework.Surroundings;
 import io.holdfast.client.internal.link.BranchRequest;
+import io.holdfast.client.internal.link.Link;
 import io.holdfast.client.internal.support.Digests;
 import io.holdfast.client.internal.tenant.TenantScope;
 import io.holdfast.client.internal.tenant.Tenants;
@@ -48,6 +49,7 @@ public final class BranchScope extends Scope implements TenantScope, TracedScope
     private volatile boolean hasGivenKey;
     private volatile boolean hasSentAny;
     private boolean isReplayOrdered;
+    private int replayedAfterStep = -1;
     private volatile ListenerPhase listener = ListenerPhase.NONE;
     private volatile Object run = new Object();
     /** The only thread that may write; null if any may. */
@@ -119,6 +121,11 @@ public final class BranchScope extends Scope implements TenantScope, TracedScope
     /** Available only in the operations of an application's participant. */
     public Tracing tracing() {
         return Objects.requireNonNull(offer).tracing();
+    }
+
+    /** Available only in the operations of an application's participant. */
+    public Link link() {
+        return Objects.requireNonNull(offer).link();
     }
 
     /** The scope of a step of this workflow. Its key is the same in each run. */
@@ -213,7 +220,13 @@ public final class BranchScope extends Scope implements TenantScope, TracedScope
     /** Whether a test orders this workflow to start over after a new step. The caller then ends the run. */
     public boolean ordersReplayAfter(int step) {
         isReplayOrdered = offer != null && offer.deliveries().replaysAfterStep(request, step);
+        replayedAfterStep = isReplayOrdered ? step : -1;
         return isReplayOrdered;
+    }
+
+    /** Whether this run follows an {@linkplain #ordersReplayAfter ordered replay} after this step. */
+    public boolean wasReplayedAfter(int step) {
+        return replayedAfterStep == step;
     }
 
     boolean takeOrderedReplay() {

@@ -71,6 +71,10 @@ public final class Offer implements Participant {
                             ? "Fence.xa, because the branch declares @Try(xa = true)"
                             : "any other fence, or @Try(xa = true) without Confirm and Cancel"));
         }
+        if (contract.returnsResult() && !fence.kind().equals(STEPS)) {
+            throw new IllegalArgumentException(contract.forward().getName() + " of " + contract
+                    + " returns a value, which only a workflow can. Return void, or use the fence steps");
+        }
         this.contract = contract;
         this.participant = participant;
         this.advice = advice;
@@ -125,6 +129,10 @@ public final class Offer implements Participant {
 
     Surroundings surroundings() {
         return surroundings;
+    }
+
+    Link link() {
+        return link;
     }
 
     Tracing tracing() {
@@ -362,6 +370,9 @@ public final class Offer implements Participant {
         }
         if (request.operation() == Operation.TRY && contract.returnsHold()) {
             var unused = contract.result(result);
+        }
+        if (request.operation() == Operation.ACTION && contract.returnsResult()) {
+            WorkflowResults.report(link, request, contract, result);
         }
         scope.sagas().submitAtReturn();
         return result;

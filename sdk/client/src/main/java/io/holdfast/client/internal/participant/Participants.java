@@ -11,6 +11,7 @@ import io.holdfast.fence.Fence;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.util.List;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
@@ -25,6 +26,7 @@ public final class Participants {
     private final Tenants tenants;
     private final Surroundings surroundings;
     private final ConcurrentMap<String, Offer> offers = new ConcurrentHashMap<>();
+    private final ConcurrentMap<String, Listener> listeners = new ConcurrentHashMap<>();
     private final ClientIntrospection introspection = new ClientIntrospection(offers);
     private final List<CallerState> callerStates = new CopyOnWriteArrayList<>();
     private final List<DatabaseCheck> databaseChecks = new CopyOnWriteArrayList<>();
@@ -38,11 +40,38 @@ public final class Participants {
 
     /** @throws IllegalArgumentException if the branch already has a participant */
     public void add(Offer offer) {
+        requireNoListener(offer.branch());
         Offer before = offers.putIfAbsent(offer.branch(), offer);
         if (before != null) {
             throw new IllegalArgumentException("branch " + offer.branch() + " has two participants: "
                     + before.participantName() + " and " + offer.participantName() + ". Remove one of them");
         }
+    }
+
+    /** @throws IllegalArgumentException if its name is in use */
+    public void add(Listener listener) {
+        if (offers.containsKey(listener.branch())) {
+            throw new IllegalArgumentException(listener.branch() + " is the name of a branch. Rename the listener");
+        }
+        requireNoListener(listener.branch());
+        listeners.put(listener.branch(), listener);
+    }
+
+    private void requireNoListener(String name) {
+        if (listeners.containsKey(name)) {
+            throw new IllegalArgumentException(name + " is already the name of an outcome listener. Use another name");
+        }
+    }
+
+    /** @throws IllegalArgumentException if there is none */
+    public Listener listener(String name) {
+        Listener listener = listeners.get(name);
+        if (listener == null) {
+            throw new IllegalArgumentException("this application has no outcome listener \"" + name + "\"; it has "
+                    + new TreeSet<>(listeners.keySet()) + ". Declare it with @OnOutcome or Holdfast.listen");
+        }
+        callerStates.forEach(state -> state.requireRestorable(name, tenants));
+        return listener;
     }
 
     /** Null if there is none. */
@@ -51,7 +80,7 @@ public final class Participants {
     }
 
     public boolean isEmpty() {
-        return offers.isEmpty();
+        return offers.isEmpty() && listeners.isEmpty();
     }
 
     public ClientIntrospection introspection() {

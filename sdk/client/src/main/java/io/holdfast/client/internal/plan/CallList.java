@@ -5,6 +5,7 @@ import io.holdfast.api.Operation;
 import io.holdfast.api.internal.MessageLabels;
 import io.holdfast.client.Calls;
 import io.holdfast.client.internal.link.Link;
+import io.holdfast.client.internal.link.NewBranch;
 import io.holdfast.client.internal.outcome.Lookups;
 import io.holdfast.client.internal.outcome.WorkflowRules;
 import io.holdfast.client.internal.participant.BranchScope;
@@ -24,6 +25,7 @@ import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.stream.Stream;
@@ -40,6 +42,7 @@ public abstract class CallList<P> implements Calls<P> {
     public final Map<String, String> labels = new LinkedHashMap<>();
     public final ClientContext client;
     public @Nullable String gid;
+    protected @Nullable Listening listening;
     private BranchScope.@Nullable Position position;
     private boolean hasRun;
 
@@ -101,6 +104,39 @@ public abstract class CallList<P> implements Calls<P> {
     public P label(String name, String value) {
         labels.put(name, value);
         return self();
+    }
+
+    @Override
+    public P onOutcome(String listener, String key) {
+        if (listening != null) {
+            throw new IllegalStateException(
+                    "this builder already has the outcome listener " + listening.listener().branch());
+        }
+        listening = new Listening(client.participants().listener(listener), Objects.requireNonNull(key, "key"));
+        return self();
+    }
+
+    /**
+     * The calls as the branches of a Saga.
+     *
+     * @param first the ids of the branches that come before
+     */
+    public final List<NewBranch> sagaBranches(String id, List<String> first) {
+        List<NewBranch> actions = actions(id, first);
+        return listening == null ? actions : listening.around(actions, first, id, client.tenants());
+    }
+
+    protected List<NewBranch> actions(String id, List<String> first) {
+        return Steps.of(client, id, stages, first);
+    }
+
+    /** The time until the calls are made. */
+    public Duration delay() {
+        return Duration.ZERO;
+    }
+
+    /** Adds what the plan sends besides its calls to its {@link #digest}. */
+    protected void addTo(MessageDigest digest) {
     }
 
     /** Exempts the work of a listener or of a branch's task from flow rules, because what caused it may have committed. */
@@ -224,6 +260,7 @@ public abstract class CallList<P> implements Calls<P> {
     /** Identifies the calls and their payloads. It is stored, so it must not change. */
     public final String digest() {
         MessageDigest digest = Digests.sha256();
+        addTo(digest);
         for (List<Capture.Call> stage : stages) {
             for (Capture.Call call : stage) {
                 digest.update((call.contract().name() + "\n").getBytes(StandardCharsets.UTF_8));

@@ -87,6 +87,7 @@ public final class Steps {
         BranchAddress address = BranchAddress.tryParse(step.address());
         return address == null
                 ? step
-                : new NewBranch(step.branchId(), address.withOrigin("").toString(), step.payload(), step.after());
+                : new NewBranch(step.branchId(), address.withOrigin("").toString(), step.payload(), step.after(),
+                        step.role());
     }
 }

@@ -12,9 +12,11 @@ import io.holdfast.client.internal.outcome.Outcomes;
 import io.holdfast.client.internal.outcome.WorkflowRules;
 import io.holdfast.client.internal.participant.BranchScope;
 import io.holdfast.client.internal.participant.Participants;
+import io.holdfast.client.internal.payload.Payloads;
 import io.holdfast.client.internal.settings.ClientSettings;
 import io.holdfast.client.internal.thread.Scope;
 import io.holdfast.client.internal.trace.Tracing;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.function.Predicate;
 
@@ -51,6 +53,23 @@ public final class OutcomeQueries {
             WorkflowRules.waitBetweenSteps();
         }
         return outcome;
+    }
+
+    /** Adds the result of its workflow to the outcome of a Saga. */
+    @SuppressWarnings({"unchecked", "NullAway"}) // only a confirmed outcome has a value, and a workflow may return null
+    public <T> Outcome<T> withResult(Outcome<Void> outcome, Class<T> type) {
+        if (!(outcome instanceof Outcome.Confirmed<Void> confirmed)) {
+            return (Outcome<T>) outcome;
+        }
+        String json;
+        try {
+            json = link.result(outcome.gid());
+        } catch (RefusedException | NoAnswerException e) {
+            return new Outcomes.Pending<>(outcome.gid(), "the Saga is confirmed, but its result was not read: "
+                    + e.getMessage());
+        }
+        return new Outcomes.Confirmed<>(outcome.gid(),
+                (T) Payloads.read(json.getBytes(StandardCharsets.UTF_8), Payloads.type(type)), confirmed.done());
     }
 
     private Outcome<Void> query(String gid) {

@@ -18,6 +18,7 @@ import io.holdfast.client.internal.link.Identity;
 import io.holdfast.client.internal.link.Introspection;
 import io.holdfast.client.internal.link.Link;
 import io.holdfast.client.internal.link.NewBranch;
+import io.holdfast.client.internal.link.NewSignal;
 import io.holdfast.client.internal.link.NewTransaction;
 import io.holdfast.client.internal.link.NoAnswerException;
 import io.holdfast.client.internal.link.NodeStatus;
@@ -28,6 +29,10 @@ import io.holdfast.client.internal.link.Registration;
 import io.holdfast.client.internal.link.Timeline;
 import io.holdfast.client.internal.link.TraceContext;
 import io.holdfast.client.internal.link.TransactionStatus;
+import io.holdfast.client.internal.link.WaitStatus;
+import io.holdfast.client.internal.link.WorkflowWait;
+import io.holdfast.rpc.v1.AwaitSignalReply;
+import io.holdfast.rpc.v1.AwaitSignalRequest;
 import io.holdfast.rpc.v1.BeginRequest;
 import io.holdfast.rpc.v1.BindRequest;
 import io.holdfast.rpc.v1.Branch;
@@ -39,7 +44,9 @@ import io.holdfast.rpc.v1.HeartbeatRequest;
 import io.holdfast.rpc.v1.Mode;
 import io.holdfast.rpc.v1.PrepareRequest;
 import io.holdfast.rpc.v1.RegisterRequest;
+import io.holdfast.rpc.v1.ReportResultRequest;
 import io.holdfast.rpc.v1.ResolveRequest;
+import io.holdfast.rpc.v1.SignalRequest;
 import io.holdfast.rpc.v1.StreamReply;
 import io.holdfast.rpc.v1.StreamRequest;
 import io.holdfast.rpc.v1.TransactionSummary;
@@ -416,7 +423,8 @@ public final class RemoteLink implements Link {
         BeginRequest.Builder request = BeginRequest.newBuilder().setGid(transaction.gid())
                 .setMode(transaction.isSaga() ? Mode.MODE_SAGA : Mode.MODE_TCC)
                 .setDeadlineMillis(transaction.deadline().toMillis()).putAllLabels(transaction.labels())
-                .setGraph(transaction.isSaga());
+                .setGraph(transaction.isSaga()).setDelayMillis(transaction.delay().toMillis())
+                .setEndsWithListener(transaction.endsWithListener());
         transaction.branches().forEach(branch -> request.addBranches(branch(branch, transaction.isSaga())));
         if (!transaction.callTimeout().equals(DEFAULT_CALL_TIMEOUT)) {
             request.getPolicyBuilder().setCallTimeoutMillis(Math.toIntExact(transaction.callTimeout().toMillis()));
@@ -540,6 +548,35 @@ public final class RemoteLink implements Link {
     private static List<TryResult> tryResults(Map<String, byte[]> results) {
         return results.entrySet().stream().map(result -> TryResult.newBuilder().setBranchId(result.getKey())
                 .setResult(ByteString.copyFrom(result.getValue())).build()).toList();
+    }
+
+    @Override
+    public void signal(NewSignal signal) {
+        SignalRequest request = SignalRequest.newBuilder().setGid(signal.gid()).setName(signal.name())
+                .setId(signal.id()).setPayload(ByteString.copyFrom(signal.payload())).build();
+        var unused = exchangeIfSupported(ANSWER_LIMIT, StreamRequest.newBuilder().setSignal(request),
+                StreamReply::getStatus, stub -> stub.signal(request));
+    }
+
+    @Override
+    public WaitStatus awaitSignal(WorkflowWait wait) {
+        AwaitSignalRequest request = AwaitSignalRequest.newBuilder().setGid(wait.gid()).setBranchId(wait.branchId())
+                .setStep(wait.step()).setName(wait.name()).setTimeoutMillis(wait.timeout().toMillis())
+                .setUnreadableId(wait.unreadableId()).build();
+        AwaitSignalReply reply = exchangeIfSupported(ANSWER_LIMIT, StreamRequest.newBuilder().setAwaitSignal(request),
+                StreamReply::getAwaited, stub -> stub.awaitSignal(request));
+        return WaitStatus.of(reply.getEnded(), reply.getSignalId(), reply.getPayload().toByteArray());
+    }
+
+    @Override
+    public void reportResult(String gid, String branchId, String result) {
+        var unused = ask(ANSWER_LIMIT, stub -> stub.reportResult(
+                ReportResultRequest.newBuilder().setGid(gid).setBranchId(branchId).setResult(result).build()));
+    }
+
+    @Override
+    public String result(String gid) {
+        return ask(ANSWER_LIMIT, stub -> stub.get(GetRequest.newBuilder().setGid(gid).build())).getResult();
     }
 
     private List<String> heartbeat(List<String> gids) {

@@ -1,5 +1,6 @@
 package io.holdfast.client.internal.spi;
 
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
@@ -36,4 +37,13 @@ public interface Implementation<H, C> {
     /** Runs or replays a step of the workflow of this thread. */
     <T extends @Nullable Object> T step(String name, Class<T> type, Callable<T> work,
             @Nullable Consumer<? super T> undo);
+
+    /** The value of the signal; null after the timeout. */
+    <T> @Nullable T await(String name, Class<T> type, Duration timeout);
+
+    boolean await(String name, Duration timeout);
+
+    void sleep(Duration duration);
+
+    boolean patched(String name);
 }

@@ -8,6 +8,7 @@ import io.holdfast.client.internal.thread.Scope;
 import io.holdfast.client.internal.trace.LogContext;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 
@@ -116,6 +117,12 @@ public final class BodyScope extends Scope implements TenantScope {
     public String key() {
         throw new IllegalStateException("key() is available only in a branch method, because a transaction body"
                 + " is never redelivered");
+    }
+
+    @Override
+    public void onOutcome(String listener, String key) {
+        beforeBranch();
+        transaction.listen(listener, Objects.requireNonNull(key, "key"));
     }
 
     @Override

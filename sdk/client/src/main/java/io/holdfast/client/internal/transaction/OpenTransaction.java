@@ -18,6 +18,8 @@ import io.holdfast.client.internal.outcome.OutcomeCallbacks;
 import io.holdfast.client.internal.outcome.Reasons;
 import io.holdfast.client.internal.outcome.TenantCallback;
 import io.holdfast.client.internal.participant.ClientIntrospection;
+import io.holdfast.client.internal.participant.Listener;
+import io.holdfast.client.internal.payload.Payloads;
 import io.holdfast.client.internal.tenant.Tenants;
 import io.holdfast.client.internal.thread.BranchTenant;
 import io.holdfast.client.internal.thread.Restriction;
@@ -208,12 +210,38 @@ public abstract sealed class OpenTransaction permits DecidingTransaction, Joined
             address = client.participants().address(contract);
         }
         client.participants().introspection().recordCall(contract, callingBranch);
-        byte[] payload = contract.input(input).json();
+        return plan(contract, "", address, contract.input(input).json(), input);
+    }
+
+    /** Gives a listener its branch. It has no Try, so {@link #withoutTry} follows its registration. */
+    public Planned plan(Listener listener, String key) {
+        client.surroundings().beforeWaiting();
+        try (Restriction.Entry ownStatements = Restriction.lift()) {
+            return plan(listener.contract(), Listener.ID_PREFIX, listener.address(), Payloads.write(key), key);
+        }
+    }
+
+    public void withoutTry(Planned listener) {
+        tried(listener, null);
+    }
+
+    /** Adds a listener from the body. */
+    void listen(String name, String key) {
+        var unused = within(() -> {
+            Planned listener = plan(client.participants().listener(name), key);
+            registerInBody(List.of(listener));
+            withoutTry(listener);
+            return listener;
+        });
+    }
+
+    private Planned plan(Contract contract, String idPrefix, String address, byte[] payload, @Nullable Object input) {
         int number;
         synchronized (numbers) {
             number = numbers.merge(contract.name(), 1, Integer::sum);
         }
-        String branchId = client.tenants().branchId(prefix + contract.name() + "." + number, BranchTenant.ofGid(gid));
+        String branchId = client.tenants().branchId(prefix + idPrefix + contract.name() + "." + number,
+                BranchTenant.ofGid(gid));
         return new Planned(contract, new NewBranch(branchId, address, payload,
                 List.of()), input);
     }

@@ -6,6 +6,8 @@ import io.holdfast.api.RejectedException;
 import io.holdfast.api.UnknownOutcomeException;
 import io.holdfast.client.Outcome;
 import io.holdfast.client.Workflow;
+import io.holdfast.client.internal.outcome.Outcomes;
+import io.holdfast.client.internal.outcome.WorkflowRules;
 import io.holdfast.client.internal.participant.BranchScope;
 import io.holdfast.client.internal.step.StepResults;
 import io.holdfast.client.internal.step.StoredStep;
@@ -19,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 /** One call of {@link Workflow#step}: runs the step in its scope, or replays it. For one thread. */
 public final class WorkflowStep<T extends @Nullable Object> {
 
+    private final RecordedSteps.Kind kind;
     private final RecordedSteps steps;
     private final BranchScope workflow;
     private final int number;
@@ -28,7 +31,9 @@ public final class WorkflowStep<T extends @Nullable Object> {
     private final Callable<T> work;
     private boolean hasRun;
 
-    public WorkflowStep(RecordedSteps steps, BranchScope workflow, String name, Class<T> type, Callable<T> work) {
+    WorkflowStep(RecordedSteps.Kind kind, RecordedSteps steps, BranchScope workflow, String name, Class<T> type,
+            Callable<T> work) {
+        this.kind = kind;
         this.steps = steps;
         this.workflow = workflow;
         this.number = steps.next();
@@ -38,13 +43,23 @@ public final class WorkflowStep<T extends @Nullable Object> {
         this.work = work;
     }
 
+    T runOrReplay(@Nullable Consumer<? super T> undo) {
+        try {
+            return inScope(undo);
+        } catch (RuntimeException e) {
+            throw e;
+        } catch (Exception e) {
+            throw new IllegalStateException("step \"" + name + "\" failed: " + e, e);
+        }
+    }
+
     /** The scope lasts until the transaction has completed, so that its listeners and entity callbacks have the key of the step. */
-    public T runOrReplay(@Nullable Consumer<? super T> undo) throws Exception {
+    private T inScope(@Nullable Consumer<? super T> undo) throws Exception {
         StepUndo<T> stepUndo = undo == null ? null : new StepUndo<>(steps, workflow, scope, results, undo);
         String stored;
         try {
             stored = Scope.call(scope,
-                    () -> steps.step(name, () -> StoredStep.of(undo != null, run()).text(), stepUndo));
+                    () -> steps.step(kind, name, () -> StoredStep.of(undo != null, run()).text(), stepUndo));
         } catch (RejectedException recorded) {
             replayIfOrdered();
             throw recorded;
@@ -129,7 +144,7 @@ public final class WorkflowStep<T extends @Nullable Object> {
     private T callWork() throws Exception {
         TraceScope trace = workflow.tracing().step(name, scope);
         try {
-            return workflow.rejections().translating(work);
+            return kind == RecordedSteps.Kind.WORK ? workflow.rejections().translating(work) : work.call();
         } catch (UnknownOutcomeException e) {
             if (scope.hasSent(e.gid())) {
                 throw new IllegalStateException("step \"" + name + "\" waits for a message that it sends itself, and"
@@ -151,20 +166,47 @@ public final class WorkflowStep<T extends @Nullable Object> {
     /** Runs or replays a step of the workflow of this thread. */
     public static <T extends @Nullable Object> T inCurrentWorkflow(String name, Class<T> type, Callable<T> work,
             @Nullable Consumer<? super T> undo) {
-        RecordedSteps steps = RecordedSteps.current();
-        if (steps == null || !(Scope.current() instanceof BranchScope workflow)) {
+        return new WorkflowStep<>(RecordedSteps.Kind.WORK, currentSteps(name), currentScope(name), name, type, work)
+                .runOrReplay(undo);
+    }
+
+    /** See {@link Workflow#patched}. */
+    public static boolean isPatched(String patch) {
+        String marker = "patch " + WorkflowRules.requireName("patch", patch);
+        RecordedSteps steps = currentSteps(marker);
+        if (!RecordedSteps.isBetweenSteps()) {
             throw new IllegalStateException(
-                    "step \"" + name + "\" is called outside a workflow, in an undo, or on a different thread"
-                            + " from its action. Call steps from the action of a branch that uses Fence.steps"
-                            + " (holdfast.branches.NAME.fence=steps)");
+                    "patched(\"" + patch + "\") is called within a step. Call it before the step");
         }
-        WorkflowStep<T> step = new WorkflowStep<>(steps, workflow, name, type, work);
-        try {
-            return step.runOrReplay(undo);
-        } catch (RuntimeException e) {
-            throw e;
-        } catch (Exception e) {
-            throw new IllegalStateException("step \"" + name + "\" failed: " + e, e);
+        BranchScope workflow = currentScope(marker);
+        boolean isFirst = !steps.hasReached(marker);
+        boolean isPatched = steps.isPatched(marker, workflow.wasReplayedAfter(steps.next() - 1));
+        if (isPatched && isFirst) {
+            new WorkflowStep<>(RecordedSteps.Kind.MARKER, steps, workflow, marker, Void.class, Outcomes::nothing)
+                    .runOrReplay(null);
         }
+        return isPatched;
+    }
+
+    static RecordedSteps currentSteps(String step) {
+        RecordedSteps steps = RecordedSteps.current();
+        if (steps == null) {
+            throw outsideWorkflow(step);
+        }
+        return steps;
+    }
+
+    static BranchScope currentScope(String step) {
+        if (Scope.current() instanceof BranchScope workflow) {
+            return workflow;
+        }
+        throw outsideWorkflow(step);
+    }
+
+    private static IllegalStateException outsideWorkflow(String step) {
+        return new IllegalStateException(
+                "step \"" + step + "\" is called outside a workflow, in an undo, or on a different thread"
+                        + " from its action. Call steps from the action of a branch that uses Fence.steps"
+                        + " (holdfast.branches.NAME.fence=steps)");
     }
 }

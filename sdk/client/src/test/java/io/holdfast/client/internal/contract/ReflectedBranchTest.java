@@ -95,14 +95,6 @@ class ReflectedBranchTest {
     }
 
     @Branch("stock")
-    interface ActionWithResult {
-        @Action
-        int send(String item);
-        @Compensate
-        void recall(String item);
-    }
-
-    @Branch("stock")
     interface TwoParameters {
         @Action
         void send(String item);
@@ -160,7 +152,6 @@ class ReflectedBranchTest {
                 Arguments.of("C06", NoCompensate.class),
                 Arguments.of("C07", BothModes.class),
                 Arguments.of("C08", WrongParameter.class),
-                Arguments.of("C09", ActionWithResult.class),
                 Arguments.of("C08", TwoParameters.class),
                 Arguments.of("C13", Unannotated.class),
                 Arguments.of("C14", Implemented.class),

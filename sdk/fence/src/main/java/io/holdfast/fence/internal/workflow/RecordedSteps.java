@@ -81,12 +81,22 @@ public final class RecordedSteps {
         }
     }
 
+    /** What a step stands for. */
+    public enum Kind {
+        WORK,
+        /** A wait. The coordinator knows it by its position, which is therefore recorded before it begins. */
+        WAIT,
+        /** The marker of a code change; see {@link #isPatched}. */
+        MARKER
+    }
+
     private record Undoable(Row step, Undo undo) {}
 
     private final StepLog log;
     /** Without row 0. */
     private final List<Row> recorded;
     private final StepRecorder recorder;
+    private final Patches patches;
     private final boolean takesBack;
     private final long untilNanos;
     private final Deque<Undoable> undoable = new ArrayDeque<>();
@@ -115,6 +125,7 @@ public final class RecordedSteps {
         // The rest is for the step that has begun by then, and for the answer.
         untilNanos = System.nanoTime() + timeout.toNanos() / 2;
         recorder = new StepRecorder(log, recorded, takesBack, this::askAgain);
+        patches = new Patches(log.patches(), rows);
     }
 
     /** Those of the workflow that runs on this thread; null for none. */
@@ -168,6 +179,25 @@ public final class RecordedSteps {
     public Duration askAgain() {
         long waitedMillis = last == 0 ? 0 : System.currentTimeMillis() - recordedAtMillis;
         return Duration.ofMillis(Math.max(LEAST_WAIT_MILLIS, Math.min(MOST_WAIT_MILLIS, waitedMillis / 4)));
+    }
+
+    /** Whether nothing has ended this run, so that the return value of its action counts. */
+    public boolean isIntact() {
+        return end == null && refusedStatement == null && last >= recorded.size();
+    }
+
+    /** Whether this run has asked {@link #isPatched} for a marker. */
+    public boolean hasReached(String marker) {
+        return patches.isDecided(marker);
+    }
+
+    /**
+     * Whether a code change applies. If it does, the first caller has to run the marker as the next step.
+     *
+     * @param followsOwnStep whether the previous run of this code has ended right after the last step
+     */
+    public boolean isPatched(String marker, boolean followsOwnStep) {
+        return patches.applies(marker, next(), !takesBack, hasMoved || followsOwnStep);
     }
 
     /** Runs the action to its end. */
@@ -328,8 +358,8 @@ public final class RecordedSteps {
     private IllegalStateException changed(String how) {
         return new IllegalStateException("the workflow " + log.call().branchId() + " of " + log.call().gid() + " "
                 + how + ". Its code has changed or depends on data that no step recorded. Read changing"
-                + " data in a step. If the code has changed, restore the previous order of steps until"
-                + " this workflow finishes, and use a new branch name for the new version");
+                + " data in a step. If the code has changed, keep the previous order of steps"
+                + " for this workflow with Workflow.patched, or use a new branch name for the new version");
     }
 
     /**
@@ -340,6 +370,11 @@ public final class RecordedSteps {
      * @throws IllegalStateException if another step is recorded in its place
      */
     public String step(String name, Callable<String> work, @Nullable Undo undo) throws Exception {
+        return step(Kind.WORK, name, work, undo);
+    }
+
+    /** As {@link #step(String, Callable, Undo)}, for any kind of step. */
+    public String step(Kind kind, String name, Callable<String> work, @Nullable Undo undo) throws Exception {
         if (isInStep) {
             throw new IllegalStateException("step \"" + name + "\" is called within a step. Steps cannot be"
                     + " nested: call it after the enclosing step");
@@ -349,7 +384,7 @@ public final class RecordedSteps {
         isInStep = true;
         try {
             allowStatements();
-            Row row = next(name, work, undo);
+            Row row = next(kind, name, work, undo);
             if (row.state() == StepState.REFUSED) {
                 int line = row.result().indexOf('\n');
                 throw new RejectedException(row.result().substring(0, line), row.result().substring(line + 1));
@@ -369,7 +404,7 @@ public final class RecordedSteps {
         }
     }
 
-    private Row next(String name, Callable<String> work, @Nullable Undo undo) throws Exception {
+    private Row next(Kind kind, String name, Callable<String> work, @Nullable Undo undo) throws Exception {
         if (name.isBlank() || name.length() > MAX_NAME_CHARS) {
             throw new IllegalArgumentException("the name of a step has " + name.length() + " characters; allowed: 1 to "
                     + MAX_NAME_CHARS + ", not only blanks");
@@ -398,8 +433,12 @@ public final class RecordedSteps {
                 throw new IllegalStateException("a workflow can have at most " + MAX_STEPS + " steps. Start"
                         + " another workflow for the remaining steps");
             }
-            requireTime();
-            if (found == null && undo != null) {
+            if (kind != Kind.MARKER) {
+                requireTime();
+            }
+            if (kind == Kind.WAIT && (unfinished == null || unfinished.step() != number)) {
+                found = recorder.reserve(number, name);
+            } else if (found == null && undo != null) {
                 // If the process dies in this step, a Compensate knows that it may have run.
                 found = recorder.begin(number, name);
             }

@@ -24,17 +24,21 @@ import javax.sql.DataSource;
 public final class StepFence extends InDatabase<StepTable> implements Protocol {
     private static final Duration BUSY = Duration.ofMillis(200);
 
+    private final Patches.Known patches;
+
     public StepFence(FenceDatabase<StepTable> database, TransactionRunner transactions) {
         super(database, transactions);
+        patches = new Patches.Known();
     }
 
     private StepFence(StepFence plain, Function<DataSource, TransactionRunner> framework) {
         super(plain, framework);
+        patches = plain.patches;
     }
 
     @Override
     public CallResult pass(DeliveredCall delivery, Callable<?> method) throws Exception {
-        StepLog log = new StepLog(database.rows(), transactions, delivery.call());
+        StepLog log = new StepLog(database.rows(), transactions, delivery.call(), patches);
         return switch (delivery.call().operation()) {
             case ACTION -> run(log, delivery, method);
             case COMPENSATE -> takeBack(log, delivery, method);

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * The rows of one workflow. Each change locks row 0, so runs on several instances take turns, and the lock of a process that dies ends with
  * its connection. Immutable.
  */
-record StepLog(StepTable table, TransactionRunner transactions, Call call) {
+record StepLog(StepTable table, TransactionRunner transactions, Call call, Patches.Known patches) {
     /** A step may take longer than a call: later calls find it locked. */
     private static final Duration STEP_LIMIT = Duration.ofMinutes(10);
     private static final Duration READ_LIMIT = Duration.ofSeconds(10);
@@ -37,7 +37,7 @@ record StepLog(StepTable table, TransactionRunner transactions, Call call) {
         return Attempts.run(transactions, READ_LIMIT, () -> false, (connection, met) -> {
             List<Row> found = table.read(connection, call);
             if (found.isEmpty()) {
-                table.insert(connection, call, new Row(0, "", first, ""));
+                table.insert(connection, call, new Row(0, "", first, patches.column()));
             }
             return found;
         });

@@ -39,6 +39,11 @@ final class StepRecorder {
         return record(new Row(number, name, StepState.BEGUN, StepProgress.UNCHANGED.column()), null, null);
     }
 
+    /** Keeps other steps from the position of a step without an undo. Returns what is recorded. */
+    Row reserve(int number, String name) throws Exception {
+        return record(new Row(number, name, StepState.BEGUN, StepProgress.KEY_USED_WITHOUT_UNDO.column()), null, null);
+    }
+
     /** Runs a step, and records its result or its rejection. */
     Row run(int number, String name, Callable<String> work, @Nullable Undo undo) throws Exception {
         hasUsedKey = false;
@@ -71,7 +76,7 @@ final class StepRecorder {
 
     private void recordKey(int number, String name, Throwable failure) {
         try {
-            record(new Row(number, name, StepState.BEGUN, StepProgress.KEY_USED_WITHOUT_UNDO.column()), null, null);
+            reserve(number, name);
         } catch (Exception unrecorded) {
             failure.addSuppressed(unrecorded);
         }

@@ -5,10 +5,13 @@ import io.holdfast.api.UnavailableException;
 import io.holdfast.client.Holdfast;
 import io.holdfast.client.Messages;
 import io.holdfast.client.Outcome;
+import io.holdfast.client.OutcomeListener;
 import io.holdfast.client.Saga;
 import io.holdfast.client.Tcc;
 import io.holdfast.fence.Fence;
 import java.lang.reflect.Proxy;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -64,6 +67,31 @@ public final class DisabledClient implements Holdfast {
     @Override
     public Outcome<Void> status(String gid) {
         throw refusal("Holdfast.status");
+    }
+
+    @Override
+    public <T> Outcome<T> result(String gid, Class<T> type) {
+        throw refusal("Holdfast.result");
+    }
+
+    @Override
+    public <T> Outcome<T> result(String gid, Class<T> type, Duration wait) {
+        throw refusal("Holdfast.result");
+    }
+
+    @Override
+    public void signal(String gid, String name, @Nullable Object value, String id) {
+        throw refusal("Holdfast.signal");
+    }
+
+    @Override
+    public void signal(String gid, String name, @Nullable Object value) {
+        throw refusal("Holdfast.signal");
+    }
+
+    @Override
+    public void listen(String name, OutcomeListener listener, Fence fence) {
+        // Nothing calls it.
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.holdfast.spring.internal.settings;
 import io.holdfast.api.GlobalTransaction;
 import io.holdfast.client.Holdfast;
 import io.holdfast.client.Messages;
+import io.holdfast.client.OutcomeEvent;
 import io.holdfast.client.internal.ClientRuntime;
 import java.lang.reflect.Executable;
 import java.lang.reflect.Method;
@@ -95,6 +96,7 @@ public final class Usage implements Condition {
     }
 
     private static boolean isOfHoldfast(Class<?> type) {
-        return type == Messages.class || Holdfast.class.isAssignableFrom(type) || ClientRuntime.isContract(type);
+        return type == Messages.class || type == OutcomeEvent.class || Holdfast.class.isAssignableFrom(type)
+                || ClientRuntime.isContract(type);
     }
 }
