@@ -2,6 +2,7 @@ package checkout.order;
 
 import checkout.contracts.Payments;
 import checkout.contracts.Stock;
+import checkout.contracts.Warehouse;
 import io.holdfast.client.Holdfast;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
@@ -22,5 +23,10 @@ public class OrderApplication {
     @Bean
     Payments payments(Holdfast holdfast) {
         return holdfast.branch(Payments.class);
+    }
+
+    @Bean
+    Warehouse warehouse(Holdfast holdfast) {
+        return holdfast.branch(Warehouse.class);
     }
 }

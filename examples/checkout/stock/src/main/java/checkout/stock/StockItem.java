@@ -33,6 +33,11 @@ public class StockItem {
         available += quantity;
     }
 
+    void putBack(int quantity) {
+        sold -= quantity;
+        available += quantity;
+    }
+
     public int getAvailable() {
         return available;
     }

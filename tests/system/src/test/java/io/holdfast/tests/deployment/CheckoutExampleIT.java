@@ -59,7 +59,7 @@ class CheckoutExampleIT {
                     .replace("127.0.0.1:8082", example.address(Component.PAYMENT));
             assertThat(DeploymentFiles.run(scratch, "sh", "-ec", commands).said()).containsSubsequence("ALICE200",
                     "\"totalCents\":700", "\"totalCents\":700", "\"available\":998", "\"availableCents\":999300",
-                    "insufficient-funds");
+                    "insufficient-funds", "\"PAID\"");
             assertThat(example.createCart("alice", Map.of("tea", -1)).status()).isEqualTo(400);
             assertThat(example.createCart("alice", Map.of("coffee", 1)).status()).isEqualTo(400);
             example.stop();
