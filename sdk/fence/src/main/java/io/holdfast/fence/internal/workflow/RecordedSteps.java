@@ -444,7 +444,7 @@ public final class RecordedSteps {
             }
             if (found == null || found.state() == StepState.BEGUN) {
                 requireSame(number, name, found);
-                found = runUnlessCancelled(number, name, work, undo);
+                found = runUnlessCancelled(kind, number, name, work, undo);
             }
         }
         requireSame(number, name, found);
@@ -472,10 +472,10 @@ public final class RecordedSteps {
     }
 
     /** A step that still waits when its workflow is cancelled is not finished first: what it waits for may never come. */
-    private Row runUnlessCancelled(int number, String name, Callable<String> work, @Nullable Undo undo)
+    private Row runUnlessCancelled(Kind kind, int number, String name, Callable<String> work, @Nullable Undo undo)
             throws Exception {
         try {
-            Row row = recorder.run(number, name, work, undo);
+            Row row = recorder.run(kind, number, name, work, undo);
             hasMoved |= !WaitingStep.isCancelled(row);
             return row;
         } catch (OngoingException waits) {

@@ -26,6 +26,7 @@ final class StepRecorder {
     private final Supplier<Duration> askAgain;
     private long chars;
     private boolean hasUsedKey;
+    private RecordedSteps.Kind running = RecordedSteps.Kind.WORK;
 
     StepRecorder(StepLog log, List<Row> recorded, boolean takesBack, Supplier<Duration> askAgain) {
         this.log = log;
@@ -45,8 +46,10 @@ final class StepRecorder {
     }
 
     /** Runs a step, and records its result or its rejection. */
-    Row run(int number, String name, Callable<String> work, @Nullable Undo undo) throws Exception {
+    Row run(RecordedSteps.Kind kind, int number, String name, Callable<String> work, @Nullable Undo undo)
+            throws Exception {
         hasUsedKey = false;
+        running = kind;
         try {
             return record(new Row(number, name, StepState.DONE, ""), work, undo);
         } catch (RepeatException rolledBack) {
@@ -114,6 +117,10 @@ final class StepRecorder {
     /** The work of a step, which records its progress if it waits. */
     private Callable<String> watched(Connection connection, Row row, @Nullable Row before, Callable<String> work,
             @Nullable Undo undo) {
+        if (running == RecordedSteps.Kind.WAIT) {
+            // It writes nothing, and counting writes is slow.
+            return work;
+        }
         return before == null || undo == null
                 ? () -> new StepWithoutUndo(log, row, () -> hasUsedKey).run(connection, before, work)
                 : () -> new WaitingStep(log, row.step(), undo).run(connection, before, work, takesBack);
