@@ -47,8 +47,14 @@ final class WorkflowCommands {
                     saga);
         }
         Signal known = saga.workflow().signal(send.name(), send.id());
-        return known != null && known.isReceived()
-                ? new Reply.Done(saga, false)
+        if (known != null && known.isReceived()) {
+            return new Reply.Done(saga, false);
+        }
+        return saga.isRestored() && !saga.workflow().expiredNames().contains(send.name())
+                ? Reply.refused(ErrorCode.UNKNOWN_OUTCOME,
+                        "workflow " + saga.gid() + " has ended, and may have received"
+                                + " signal " + send.name() + " before the coordinator was restored. Check its data",
+                        saga)
                 : tooLate(send, "it has ended or was cancelled", saga);
     }
 

@@ -168,6 +168,16 @@ class SignalsTest {
     }
 
     @Test
+    void restoredWorkflowDoesNotCallASignalLateThatItMayHaveReceived() {
+        await(1, "paid", HOUR);
+        s.apply(new Command.HoldUnfinished());
+        s.operate(Command.OperatorAction.RESUME, "");
+        s.operate(Command.OperatorAction.CANCEL, "");
+
+        assertRefused(signal("a"), ErrorCode.UNKNOWN_OUTCOME);
+    }
+
+    @Test
     void onlySagasUnderTheNewRulesTakeSignals() {
         s.begin("tcc", Mode.TCC);
         assertRefused(s.apply(new Command.SendSignal("tcc", "paid", "a", Payload.EMPTY)), ErrorCode.MODE_CONFLICT);

@@ -29,6 +29,13 @@ public interface Messages {
     Message signal(String gid, String name, @Nullable Object value);
 
     /**
+     * As {@link #signal(String, String, Object)}, for an event that can be reported twice.
+     *
+     * @param id a second signal with this name and id is ignored, whichever way it is sent
+     */
+    Message signal(String gid, String name, @Nullable Object value, String id);
+
+    /**
      * Returns a builder for a new message that starts with the given call.
      *
      * @param branch a reference to an action on a branch proxy, for example {@code mail::send}

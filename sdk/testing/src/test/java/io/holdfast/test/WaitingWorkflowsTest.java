@@ -220,6 +220,18 @@ class WaitingWorkflowsTest {
     }
 
     @Test
+    void repeatedSignalInAnotherMessageIsNotLate() throws SQLException {
+        String gid = start();
+        send(messages.signal(gid, "payment", new Payment("p", 1), "p 1"), true);
+        assertThat(result(gid).get()).isEqualTo("p");
+
+        String repeated = send(messages.signal(gid, "payment", new Payment("p", 1), "p 1"), true);
+        coordinator.settle();
+
+        assertThat(coordinator.state(repeated)).isEqualTo(State.CONFIRMED);
+    }
+
+    @Test
     void listenerLearnsThatTheSignalOfAMessageWasLate() throws SQLException {
         List<OutcomeEvent> events = new CopyOnWriteArrayList<>();
         holdfast.listen("refunds", events::add, Fence.local(database));
@@ -251,6 +263,20 @@ class WaitingWorkflowsTest {
         coordinator.advance(ofMinutes(1));
 
         assertThat(trip.told).containsExactly("book 1 seats");
+    }
+
+    @Test
+    void gidOfAWithdrawnMessageIsRefused() throws SQLException {
+        Trip.Flight flight = holdfast.register(Trip.Flight.class, new Trip().new Airline(), Fence.local(database));
+        send(messages.then(flight::book, 1).gid("reminder").delay(ofMinutes(30)), true);
+        send(messages.then(flight::book, 1).gid("reminder").delay(ofMinutes(29)), true);
+        coordinator.advance(ofMinutes(1));
+        holdfast.cancel("reminder");
+
+        assertThatThrownBy(() -> send(messages.then(flight::book, 1).gid("reminder").delay(ofMinutes(5)), true))
+                .hasMessageContaining("already cancelled");
+        assertThatThrownBy(() -> send(messages.then(flight::book, 1).gid("reminder"), true))
+                .hasMessageContaining("different content");
     }
 
     @Test

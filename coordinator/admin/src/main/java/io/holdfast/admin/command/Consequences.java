@@ -177,7 +177,7 @@ public final class Consequences {
     private void risksOfCancellation(Transaction saga, Notices notices) {
         notices.addIf(isReliedOn(saga), Type.RISKS_OTHER_WORK);
         for (Branch branch : saga.branches()) {
-            if (Reversibility.lacksReversal(branch)) {
+            if (Reversibility.lacksReversal(saga, branch)) {
                 notices.add(Type.RISKS_NO_COMPENSATION, branch.branchId());
             } else if (mayBeWorkflow.test(saga, branch)) {
                 notices.add(Type.RISKS_NO_UNDO, branch.branchId());
@@ -224,7 +224,7 @@ public final class Consequences {
             if (isSaga && transaction.isPaused() && !transaction.isRestored() && branch.forward() == Progress.IDLE) {
                 continue;
             }
-            if (Reversibility.lacksReversal(branch)) {
+            if (Reversibility.lacksReversal(transaction, branch)) {
                 notices.add(isSaga ? Type.NO_COMPENSATION : Type.NOT_REVERSED, branch.branchId());
             } else if (mayBeWorkflow.test(transaction, branch)) {
                 notices.add(Type.MAY_LACK_UNDO, branch.branchId());

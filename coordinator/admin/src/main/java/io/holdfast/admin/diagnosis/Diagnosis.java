@@ -116,9 +116,10 @@ public final class Diagnosis {
                     + " done";
             case COMPENSATING -> "decided to compensate; " + branchesDone(transaction) + " of "
                     + counted(started(), "action that may have run is", "actions that may have run are")
-                    + (transaction.branches().stream().anyMatch(Reversibility::lacksReversal)
-                            ? " compensated or without a compensation"
-                            : " compensated");
+                    + (transaction.branches().stream()
+                            .anyMatch(branch -> Reversibility.lacksReversal(transaction, branch))
+                                    ? " compensated or without a compensation"
+                                    : " compensated");
             case CONFIRMED -> "confirmed: all branches took effect";
             case CANCELLED -> cancelledText();
             case SETTLED_BY_HAND -> "settled by hand: an operator took over, and participants are no longer called";
@@ -476,14 +477,14 @@ public final class Diagnosis {
             case DONE -> reversedText(branch, tcc);
             case FAILED, ABANDONED -> throw new IllegalStateException("only an action can fail or be abandoned");
             case IDLE -> transaction.state() == State.COMPENSATING && branch.forward() != Progress.IDLE
-                    && !Reversibility.lacksReversal(branch)
+                    && !Reversibility.lacksReversal(transaction, branch)
                             ? "compensation is waiting for later steps to be compensated"
                             : forwardText(branch, branchIndex, tcc);
         };
     }
 
     private String reversedText(Branch branch, boolean tcc) {
-        if (Reversibility.lacksReversal(branch)) {
+        if (Reversibility.lacksReversal(transaction, branch)) {
             return tcc ? "has no Cancel" : "has no compensation; " + switch (branch.forward()) {
                 case DONE -> "the action stays in effect";
                 case FAILED -> "the action was rejected";

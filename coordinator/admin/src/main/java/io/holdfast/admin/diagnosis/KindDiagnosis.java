@@ -164,7 +164,7 @@ final class KindDiagnosis {
             return step.phase().isPhaseTwo() || completedSteps.contains(step.id());
         }
         // The first step of a Java message only checks the sender's commit.
-        return isTwoPhaseMessage || Reversibility.isCommitCheck(branch);
+        return isTwoPhaseMessage || Reversibility.isCommitCheck(branch) || listensForCancellation(branch);
     }
 
     Optional<String> branchText(Branch branch) {
@@ -174,6 +174,9 @@ final class KindDiagnosis {
         }
         if (Reversibility.isCommitCheck(branch) && branch.forward() != Progress.OWED) {
             return Optional.of(senderText(branch));
+        }
+        if (listensForCancellation(branch) && branch.backward() == Progress.IDLE) {
+            return Optional.of("runs only after a compensation");
         }
         if (!isTwoPhaseMessage && !isXa) {
             return transaction.isPrepared() ? Optional.of("waiting for the decision") : Optional.empty();
@@ -187,6 +190,10 @@ final class KindDiagnosis {
         return transaction.state() == State.TRYING
                 ? Optional.of(isXa ? "registered; may hold database locks" : "not sent yet")
                 : Optional.empty();
+    }
+
+    private boolean listensForCancellation(Branch branch) {
+        return transaction.terms().order().endsWithListener() && branch.forwardUrl().isEmpty();
     }
 
     /** The name of an operation, at the start of a sentence. */

@@ -47,13 +47,15 @@ public final class Reversibility {
         return branch.forwardUrl().isEmpty() && branch.backwardUrl().isEmpty();
     }
 
-    public static boolean lacksReversal(Branch branch) {
-        return !branch.forwardUrl().isEmpty() && branch.backwardUrl().isEmpty();
+    /** The listener at the end of a Saga needs no reversal, because a Saga that reaches it cannot be cancelled. */
+    public static boolean lacksReversal(Transaction transaction, Branch branch) {
+        return !branch.forwardUrl().isEmpty() && branch.backwardUrl().isEmpty()
+                && !(transaction.terms().order().endsWithListener() && branch.equals(transaction.branches().getLast()));
     }
 
     /** Whether the branch may have taken effect, and has no call that reverses it. */
     public static boolean staysInEffect(Transaction transaction, Branch branch) {
-        return lacksReversal(branch) && (transaction.mode() == Mode.TCC
+        return lacksReversal(transaction, branch) && (transaction.mode() == Mode.TCC
                 ? transaction.kind() != TransactionKind.MESSAGE
                 : branch.forward() != Progress.IDLE && branch.forward() != Progress.FAILED);
     }

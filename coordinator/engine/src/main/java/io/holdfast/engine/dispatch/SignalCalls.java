@@ -14,7 +14,8 @@ final class SignalCalls {
     }
 
     static void send(Task task, SignalAddress to, Payload payload, Outbox outbox) {
-        Command signal = new Command.SendSignal(to.gid(), to.name(), task.gid() + "/" + task.branchId(), payload);
+        Command signal = new Command.SendSignal(to.gid(), to.name(),
+                to.id().isEmpty() ? task.gid() + "/" + task.branchId() : to.id(), payload);
         var unused = outbox.submit(signal).whenComplete((reply, failure) -> outbox.ended(task,
                 reply == null
                         ? new Result.Unknown(Trouble.UNEXPECTED_ANSWER, String.valueOf(failure))

@@ -60,6 +60,7 @@ public final class WorkflowOperations {
                 return branch;
             }
             check(to.gid(), to.name(), branch.payload());
+            Bounds.text("id", to.id(), 0, MAX_ID_CHARS);
             return new BranchSpec(branch.branchId(), "", branch.backwardUrl(), branch.payload());
         }).toList();
     }

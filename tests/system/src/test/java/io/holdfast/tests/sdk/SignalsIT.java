@@ -3,6 +3,7 @@ package io.holdfast.tests.sdk;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.holdfast.api.Action;
 import io.holdfast.api.Branch;
 import io.holdfast.api.Compensate;
@@ -70,7 +71,9 @@ class SignalsIT {
             public String ask(int number) {
                 calls.incrementAndGet();
                 try {
-                    return Workflow.await("answer", String.class, Duration.ofDays(1)).orElseThrow();
+                    return number < 0
+                            ? Workflow.await("answer", Duration.class, Duration.ofDays(1)).orElseThrow().toString()
+                            : Workflow.await("answer", String.class, Duration.ofDays(1)).orElseThrow();
                 } catch (OngoingException suspended) {
                     waits.incrementAndGet();
                     throw suspended;
@@ -122,6 +125,21 @@ class SignalsIT {
             assertThatThrownBy(() -> holdfast.signal("nobody", "answer", 1)).isInstanceOf(NoTransactionException.class);
             assertThat(api.post("transactions/rest/signals", """
                     {"name": "answer", "id": "2"}""").json().path("code").asText()).isEqualTo("too_late");
+        }
+    }
+
+    @Test
+    void detailsShowNeitherTheValueOfASignalNorAListenerAsBusinessWork() throws Exception {
+        holdfast.listen("answers", event -> calls.incrementAndGet(), Fence.none());
+        String gid = holdfast.saga().then(approval::ask, -1).onOutcome("answers", "1").start();
+        holdfast.signal(gid, "answer", "card 4111");
+
+        try (ApiWire api = new ApiWire(server.url())) {
+            Eventually.holds("the workflow fails", LIMIT,
+                    () -> api.transaction(gid).toString().contains("not a valid"));
+            JsonNode details = api.transaction(gid);
+            assertThat(details.toString()).doesNotContain("card 4111");
+            assertThat(details.path("held") + " " + details.at("/consequences/cancel")).doesNotContain("outcome.");
         }
     }
 

@@ -144,6 +144,10 @@ final class TxListCommand extends ReportCommand {
         if (one.path("blocked").asBoolean() || one.path("incident").asBoolean()) {
             return "an operator: " + Fields.text(one, "lastError");
         }
+        if (one.has("dueAt") && !one.has("lastError")
+                && Instant.parse(Fields.text(one, "dueAt")).isAfter(Instant.now())) {
+            return "its delay, until " + Fields.text(one, "dueAt");
+        }
         String target = Fields.text(one, "target");
         if (target.isEmpty()) {
             if (one.has("waits")) {

@@ -1,5 +1,6 @@
 // The state of a transaction, why it waits and what it has reserved.
 /** @import { Schemas, Transaction } from '../types.js' */
+import { millisSince } from '../clock.js';
 import { language, t } from '../i18n.js';
 import { stateIcon } from '../icons.js';
 import { html, nothing } from '../lit.js';
@@ -21,15 +22,16 @@ export function stateLine(transaction) {
   return html`
     <p class="state ${transaction.needsAttention ? 'attention' : ''}">
       ${stateIcon(transaction, completed / total)}
-      <span aria-live="polite">${language() === 'en' ? sentence(transaction.stateText) : translated}</span>
+      <span aria-live="polite">${language() === 'en' ? sentence(transaction.stateText) : transaction.waits?.map(awaitedEvent) ?? translated}</span>
       ${transaction.needsAttention ? html`<span class="badge">${t('Needs attention')}</span>` : nothing}
     </p>`;
 }
 
 /** @param {Schemas['TransactionSummary']} transaction */
-export function waitsFor({ paused, blocked, rejectedMessage, state, target, waits }) {
+export function waitsFor({ paused, blocked, rejectedMessage, state, target, waits, dueAt }) {
   if (paused || blocked || rejectedMessage) return t('An operator');
   if (!target && waits?.[0]) return awaitedEvent(waits[0]);
+  if (dueAt && millisSince(dueAt) < 0) return awaitedEvent({ until: dueAt });
   return state === 'TRYING' ? t("The caller's decision") : text(target);
 }
 

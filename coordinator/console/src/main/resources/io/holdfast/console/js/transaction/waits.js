@@ -5,7 +5,7 @@ import { rich, t } from '../i18n.js';
 import { html } from '../lit.js';
 import { text } from '../text.js';
 
-/** @param {Schemas['WaitView']} wait */
+/** @param {Pick<Schemas['WaitView'], 'signal' | 'until'>} wait */
 export const awaitedEvent = ({ signal, until }) => signal
   ? rich('Signal {0}, until {1}', text(signal), timestamp(until))
   : rich('A timer, until {0}', timestamp(until));

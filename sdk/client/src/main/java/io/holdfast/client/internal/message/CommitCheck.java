@@ -177,8 +177,13 @@ public final class CommitCheck implements Participant, Messages, CommitMarkers {
 
     @Override
     public Message signal(String gid, String name, @Nullable Object value) {
+        return signal(gid, name, value, "");
+    }
+
+    @Override
+    public Message signal(String gid, String name, @Nullable Object value, String id) {
         return new MessagePlan(client, this).startingWith(
-                new SignalAddress(client.gids().existing(gid), WorkflowRules.requireName("signal", name)),
+                new SignalAddress(client.gids().existing(gid), WorkflowRules.requireName("signal", name), id),
                 Signals.payload(name, value));
     }
 

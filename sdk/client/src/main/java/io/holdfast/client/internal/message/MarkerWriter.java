@@ -1,5 +1,6 @@
 package io.holdfast.client.internal.message;
 
+import io.holdfast.client.Outcome;
 import io.holdfast.client.internal.framework.Commits;
 import io.holdfast.client.internal.framework.LocalTransaction;
 import io.holdfast.client.internal.link.Link;
@@ -127,7 +128,7 @@ abstract class MarkerWriter implements Commits.Sender {
                 + " times. Fix the cause, and use another gid");
     }
 
-    /** Returns null if the gid belongs to a transaction that was rolled back. */
+    /** Returns null if the gid belongs to a transaction that was rolled back, or to a withdrawn message. */
     @Nullable
     OutgoingMessage claim(String gid, Connection transaction) throws SQLException {
         String digest = calls.digest();
@@ -138,12 +139,17 @@ abstract class MarkerWriter implements Commits.Sender {
         return switch (check.markers().claim(gid, digest, limited)) {
             case NEW -> OutgoingMessage.written(client, check, gid, saga);
             case UNCHECKED -> new OutgoingMessage(client, check, gid, Lookups.exists(client.link(), gid) ? null : saga);
-            case SENT -> new OutgoingMessage(client, check, gid, null);
+            case SENT -> isWithdrawn(gid) ? null : new OutgoingMessage(client, check, gid, null);
             case OTHER_CONTENT ->
                 throw new IllegalStateException(
                         "gid " + gid + " is already used with different content. " + conflict());
             case ROLLED_BACK -> null;
         };
+    }
+
+    private boolean isWithdrawn(String gid) {
+        return calls.gid != null && !calls.delay().isZero()
+                && Lookups.outcome(client.link(), gid) instanceof Outcome.Cancelled;
     }
 
     private NewTransaction saga(String gid, String digest, Connection transaction) throws SQLException {

@@ -71,6 +71,10 @@ final class MessagePlan extends CallList<Message> implements Message {
             digest.update((signal.address() + "\n").getBytes(StandardCharsets.UTF_8));
             digest.update(Payloads.canonical(signal.payload()));
         }
+        if (!delay.isZero()) {
+            // Not its length, which differs in a retry if it is computed from a due time.
+            digest.update("delayed".getBytes(StandardCharsets.UTF_8));
+        }
     }
 
     @Override

@@ -49,7 +49,7 @@ public final class Signals {
 
     private static String newId(String gid, String name) {
         return Scope.current() instanceof BranchScope branch
-                ? branch.nextMessageGid(new SignalAddress(gid, name).toString()).gid().qualified()
+                ? branch.nextMessageGid(new SignalAddress(gid, name, "").toString()).gid().qualified()
                 : UUID.randomUUID().toString();
     }
 

@@ -74,14 +74,15 @@ public final class Waits {
                 return read(signal.payload(), type);
             } catch (IllegalArgumentException e) {
                 String problem = "signal " + wait.name() + " with the id " + signal.id() + " is not a valid "
-                        + type.getSimpleName() + ": " + e.getMessage();
+                        + type.getSimpleName();
                 if (!unreadable.add(signal.id())) {
-                    throw new IllegalStateException(problem + ". Send a correct signal with another id, or deploy"
-                            + " code that accepts this one", e);
+                    // The cause quotes the value, which viewers of the coordinator may not see.
+                    throw new IllegalStateException(problem + "; see the log of the service. Send a correct signal with"
+                            + " another id, or deploy code that accepts this one", e);
                 }
                 status = ask(wait.returning(signal.id()));
                 if (status instanceof WaitStatus.Signalled next && !unreadable.contains(next.id())) {
-                    LOG.warn("Workflow {} takes the next signal first, because {}", wait.gid(), problem);
+                    LOG.warn("Workflow {} takes the next signal first, because {}", wait.gid(), problem, e);
                 }
             }
         }
