@@ -176,7 +176,8 @@ class SignalsIT {
         String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
         Process histogram = new ProcessBuilder(jcmd, Long.toString(server.pid()), "GC.class_histogram").start();
         List<String> lines = histogram.inputReader().readAllLines();
-        lines.stream().limit(20).forEach(System.out::println);
-        return Long.parseLong(lines.getLast().replaceFirst(".* ", ""));
+        // The collector puts fillers into gaps that it does not compact.
+        return lines.stream().filter(line -> line.matches(" *\\d+:.+") && !line.contains("jdk.internal.vm.Filler"))
+                .mapToLong(line -> Long.parseLong(line.strip().split(" +")[2])).sum();
     }
 }
