@@ -114,6 +114,11 @@ public record Transaction(TransactionSpec terms, State state, List<Branch> branc
         return !workflow.waits().isEmpty() || terms.dueWallMillis() != 0;
     }
 
+    /** Whether a branch is the {@linkplain SagaOrder#endsWithListener listener} that reports the success of this Saga. */
+    public boolean endsWithListener(Branch branch) {
+        return terms.order().endsWithListener() && branch.equals(branches.getLast());
+    }
+
     /** Whether it is a Saga that only has to call its {@linkplain SagaOrder#endsWithListener listener}. */
     public boolean hasSucceeded() {
         return terms.order().endsWithListener() && branches.getLast().forward() == Branch.Progress.OWED;

@@ -192,7 +192,7 @@ final class TransactionTable {
                 : Long.MAX_VALUE;
         long wakeAt = Math.min(decideAt, attentionAt(transaction));
         for (Wait wait : transaction.isHeld() ? List.<Wait>of() : transaction.openWaits()) {
-            wakeAt = Math.min(wakeAt, wait.untilMillis());
+            wakeAt = wait.isTimed() ? Math.min(wakeAt, wait.untilMillis()) : wakeAt;
         }
         if (transaction.terms().kindTerms() instanceof KindTerms.Managed managed) {
             for (LockRequest request : managed.waiting()) {

@@ -26,6 +26,11 @@ public record Wait(int branchIndex, int step, String name, long untilMillis, lon
         return status == Status.SIGNALLED || status == Status.TIMED_OUT;
     }
 
+    /** An unverified wait does not time out, because its workflow may have received the signal. */
+    boolean isTimed() {
+        return status == Status.SUSPENDED;
+    }
+
     Wait with(Status next) {
         return new Wait(branchIndex, step, name, untilMillis, untilWallMillis, next, signalId);
     }

@@ -129,7 +129,12 @@ final class WorkflowCommands {
         if (last == null || last.step() < await.step()) {
             begin(draft, index, await, last);
         } else if (last.status() == Wait.Status.UNVERIFIED) {
-            draft.workflow = draft.workflow.with(last.with(Wait.Status.SUSPENDED));
+            if (last.name().isEmpty()) {
+                draft.workflow = draft.workflow.with(last.with(Wait.Status.SUSPENDED));
+            } else {
+                // No signal could arrive while it was held, so it starts again in full, as a deadline does.
+                begin(draft, index, await, null);
+            }
         } else if (last.status() == Wait.Status.SIGNALLED && last.signalId().equals(await.unreadableId())) {
             Signal unreadable = Objects.requireNonNull(draft.workflow.signal(last.name(), last.signalId()));
             draft.workflow = draft.workflow.withLast(unreadable.withReceived(false));
@@ -165,7 +170,7 @@ final class WorkflowCommands {
     /** Ends the waits whose time is over. */
     static void expire(Transaction saga, Draft draft, long nowMillis) {
         for (Wait wait : saga.openWaits()) {
-            if (!saga.isHeld() && wait.untilMillis() <= nowMillis) {
+            if (!saga.isHeld() && wait.isTimed() && wait.untilMillis() <= nowMillis) {
                 draft.workflow = draft.workflow.with(wait.with(Wait.Status.TIMED_OUT))
                         .withExpired(wait.name(), !wait.name().isEmpty());
                 draft.progress();

@@ -153,18 +153,32 @@ class SignalsTest {
     }
 
     @Test
-    void restoredWorkflowKeepsItsTimeoutAndIsCalledOnce() {
-        await(1, "paid", 2 * HOUR);
-        long until = current().untilMillis();
+    void restoredWorkflowIsCalledOnceAndWaitsAgainInFull() {
+        await(1, "paid", HOUR);
         s.apply(new Command.HoldUnfinished());
-        s.pass(HOUR);
+        s.pass(2 * HOUR);
 
         s.operate(Command.OperatorAction.RESUME, "");
         assertThat(s.calls()).containsExactly("0 action");
-        await(1, "paid", 2 * HOUR);
+        s.pass(1_000);
+        await(1, "paid", HOUR);
+        s.pass(HOUR - 1);
 
         assertThat(s.calls()).isEmpty();
-        assertThat(current().untilMillis()).isEqualTo(until);
+        assertChanged(signal("a"));
+    }
+
+    @Test
+    void restoredSleepKeepsItsEnd() {
+        await(1, "", 2 * HOUR);
+        s.apply(new Command.HoldUnfinished());
+        s.pass(HOUR);
+        s.operate(Command.OperatorAction.RESUME, "");
+        await(1, "", 2 * HOUR);
+
+        s.pass(HOUR);
+
+        assertThat(current().status()).isEqualTo(Wait.Status.TIMED_OUT);
     }
 
     @Test

@@ -24,6 +24,7 @@ import io.holdfast.client.TransactionContext;
 import io.holdfast.fence.Fence;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -277,6 +278,24 @@ class WaitingWorkflowsTest {
                 .hasMessageContaining("already cancelled");
         assertThatThrownBy(() -> send(messages.then(flight::book, 1).gid("reminder"), true))
                 .hasMessageContaining("different content");
+    }
+
+    /** A second coordinator stands for one that was restored from an earlier backup. */
+    @Test
+    void messageThatItsCoordinatorHasLostCanBeSentAgain() throws SQLException {
+        Trip trip = new Trip();
+        Trip.Flight flight = holdfast.branch(Trip.Flight.class);
+        send(messages.then(flight::book, 1).gid("lost").delay(ofMinutes(30)), true);
+        coordinator.advance(ofMinutes(1));
+
+        try (Holdfast restored = Holdfast.connect(Map.of("holdfast.server", "embedded"))) {
+            Trip.Flight again = restored.register(Trip.Flight.class, trip.new Airline(), Fence.local(database));
+            send(restored.messages(Fence.local(database)).then(again::book, 1).gid("lost").delay(Duration.ofMillis(1)),
+                    true);
+            restored.result("lost", String.class, ofMinutes(1)).get();
+        }
+
+        assertThat(trip.told).containsExactly("book 1 seats");
     }
 
     @Test

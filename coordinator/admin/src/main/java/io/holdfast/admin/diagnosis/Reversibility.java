@@ -50,7 +50,7 @@ public final class Reversibility {
     /** The listener at the end of a Saga needs no reversal, because a Saga that reaches it cannot be cancelled. */
     public static boolean lacksReversal(Transaction transaction, Branch branch) {
         return !branch.forwardUrl().isEmpty() && branch.backwardUrl().isEmpty()
-                && !(transaction.terms().order().endsWithListener() && branch.equals(transaction.branches().getLast()));
+                && !transaction.endsWithListener(branch);
     }
 
     /** Whether the branch may have taken effect, and has no call that reverses it. */

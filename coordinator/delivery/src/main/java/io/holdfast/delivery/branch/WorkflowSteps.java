@@ -73,7 +73,7 @@ public final class WorkflowSteps {
     /** True unless its address or the connected instances rule out that a branch is a Java workflow. */
     public boolean mayBeWorkflow(Transaction transaction, Branch branch) {
         BranchAddress address = BranchAddress.tryParse(branch.forwardUrl());
-        if (address == null || !canHaveSteps(transaction, address)) {
+        if (address == null || !canHaveSteps(transaction, address) || transaction.endsWithListener(branch)) {
             return false;
         }
         List<ServiceInstance> instances = offers(transaction, address).instances();

@@ -28,7 +28,9 @@ final class SignalCalls {
             case Reply.Refused refused -> switch (refused.code()) {
                 case TOO_LATE, MODE_CONFLICT ->
                     new Result.Failure("[" + refused.code().wireName() + "] " + refused.message());
-                case UNKNOWN_OUTCOME -> new Result.Ongoing(refused.message());
+                case UNKNOWN_OUTCOME -> refused.transaction() != null && refused.transaction().state().isUndecided()
+                        ? new Result.Ongoing(refused.message())
+                        : new Result.Unknown(Trouble.UNEXPECTED_ANSWER, refused.message());
                 // This includes an unknown gid, because the workflow may not have begun yet.
                 default -> new Result.Unknown(Trouble.UNEXPECTED_ANSWER, refused.message());
             };

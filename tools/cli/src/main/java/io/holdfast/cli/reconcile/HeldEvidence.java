@@ -58,6 +58,10 @@ final class HeldEvidence {
         for (Map.Entry<String, List<Row>> held : rowsByGid.entrySet()) {
             StoredTransaction transaction = coordinator.find(held.getKey());
             if (transaction != null) {
+                if (!transaction.isTcc()) {
+                    // In a Saga, such a row is the marker of the commit that has started it.
+                    held.getValue().removeIf(row -> row.state() == BranchState.CONFIRMED);
+                }
                 compare(transaction, held.getValue(), result);
                 if (transaction.decision().isEmpty()
                         && held.getValue().stream().allMatch(row -> row.decision() == null)) {

@@ -139,7 +139,7 @@ abstract class MarkerWriter implements Commits.Sender {
         return switch (check.markers().claim(gid, digest, limited)) {
             case NEW -> OutgoingMessage.written(client, check, gid, saga);
             case UNCHECKED -> new OutgoingMessage(client, check, gid, Lookups.exists(client.link(), gid) ? null : saga);
-            case SENT -> isWithdrawn(gid) ? null : new OutgoingMessage(client, check, gid, null);
+            case SENT -> calls.gid == null ? new OutgoingMessage(client, check, gid, null) : sentAgain(gid, saga);
             case OTHER_CONTENT ->
                 throw new IllegalStateException(
                         "gid " + gid + " is already used with different content. " + conflict());
@@ -147,9 +147,12 @@ abstract class MarkerWriter implements Commits.Sender {
         };
     }
 
-    private boolean isWithdrawn(String gid) {
-        return calls.gid != null && !calls.delay().isZero()
-                && Lookups.outcome(client.link(), gid) instanceof Outcome.Cancelled;
+    /** Null if the message was withdrawn. One that the coordinator has lost, as in a restore, is submitted again. */
+    private @Nullable OutgoingMessage sentAgain(String gid, NewTransaction saga) {
+        Outcome<Void> outcome = Lookups.outcome(client.link(), gid);
+        return outcome instanceof Outcome.Cancelled && !calls.delay().isZero()
+                ? null
+                : new OutgoingMessage(client, check, gid, outcome == null ? saga : null);
     }
 
     private NewTransaction saga(String gid, String digest, Connection transaction) throws SQLException {
