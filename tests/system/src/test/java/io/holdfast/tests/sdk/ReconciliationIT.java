@@ -354,9 +354,14 @@ class ReconciliationIT {
                     {"gid":"%sworkflow","trans_type":"workflow","query_prepared":"http://127.0.0.1:1/resume",
                      "custom_data":"{\\"name\\":\\"order\\"}"}"""
                     .formatted(prefix));
+            own.dtm("submit", """
+                    {"gid":"%ssaga","trans_type":"saga","payloads":["{}"],
+                     "steps":[{"action":"http://127.0.0.1:1/act","compensate":"http://127.0.0.1:1/undo"}]}"""
+                    .formatted(prefix));
+            db.update("insert into holdfast_fence values (?, 'commit', 'confirmed', 0, 0)", prefix + "saga");
             own.restorePaused();
             assertThat(findings("viewer")).isEmpty();
-            assertThat(check("viewer").toString()).contains("4 of 4 held transactions", confirmed, prefix + "xa");
+            assertThat(check("viewer").toString()).contains("5 of 5 held transactions", confirmed, prefix + "xa");
             db.update("insert into barrier (trans_type, gid, branch_id, op, barrier_id, reason)"
                     + " values ('workflow', ?, '01', 'rollback', '01', 'rollback')", prefix + "workflow");
             assertThat(findings("viewer")).singleElement().asString().contains("was rolled back after the backup");
