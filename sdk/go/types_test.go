@@ -13,7 +13,7 @@ func TestAWrongPayloadTypeDoesNotCompile(t *testing.T) {
 	program := string(must(os.ReadFile("examples/quickstart/main.go")))
 	for _, change := range [][3]string{
 		{`Stock.Try(ctx, "tea")`, `Stock.Try(ctx, 7)`, "cannot use 7"},
-		{"Confirm(ctx context.Context, tx pgx.Tx, item string)", "Confirm(ctx context.Context, tx pgx.Tx, item int)", "method Confirm"},
+		{"Confirm(ctx context.Context, tx pgx.Tx, item string)", "Confirm(ctx context.Context, tx pgx.Tx, item int)", "does not match"},
 	} {
 		source, overlay := filepath.Join(t.TempDir(), "main.go"), filepath.Join(t.TempDir(), "overlay.json")
 		is(t, os.WriteFile(source, []byte(strings.Replace(program, change[0], change[1], 1)), 0o600), nil)

@@ -13,69 +13,106 @@ import (
 	"holdfast.io/holdfast"
 )
 
-var levels = map[sql.IsolationLevel]pgx.TxIsoLevel{
-	sql.LevelDefault:         "",
-	sql.LevelReadUncommitted: pgx.ReadUncommitted,
-	sql.LevelReadCommitted:   pgx.ReadCommitted,
-	sql.LevelRepeatableRead:  pgx.RepeatableRead,
-	sql.LevelSerializable:    pgx.Serializable,
+var beginStatements = map[sql.IsolationLevel]string{
+	sql.LevelDefault:         "begin",
+	sql.LevelReadUncommitted: "begin isolation level read uncommitted",
+	sql.LevelReadCommitted:   "begin isolation level read committed",
+	sql.LevelRepeatableRead:  "begin isolation level repeatable read",
+	sql.LevelSerializable:    "begin isolation level serializable",
 }
-
-var errManaged = errors.New("holdfast: Holdfast ends this transaction; return nil to commit, or an error to roll back")
 
 // Open is [holdfast.Open] for pgx. The Commit and Rollback methods of its transactions only return an error. Those of nested
 // transactions work as usual.
 func Open(ctx context.Context, client *holdfast.Client, pool *pgxpool.Pool, config holdfast.DBConfig) (*holdfast.DB[pgx.Tx], error) {
+	closed, err := pool.Begin(ctx)
+	if err != nil {
+		return nil, fmt.Errorf("holdfast: the database cannot be opened: %w", err)
+	}
+	_ = closed.Rollback(ctx)
 	return holdfast.Open(ctx, client, func(ctx context.Context, isolation sql.IsolationLevel) (pgx.Tx, holdfast.Session, error) {
-		level, ok := levels[isolation]
+		begin, ok := beginStatements[isolation]
 		if !ok {
 			return nil, nil, fmt.Errorf("PostgreSQL has no isolation level %v", isolation)
 		}
-		tx, err := pool.BeginTx(ctx, pgx.TxOptions{IsoLevel: level})
-		return managedTx{tx}, session{tx}, err
+		conn, err := pool.Acquire(ctx)
+		if err != nil {
+			return nil, nil, err
+		}
+		tx, err := newManagedTx(ctx, conn.Conn())
+		if err != nil {
+			conn.Release()
+			return nil, nil, err
+		}
+		return tx, &session{conn: conn, tx: tx, closed: closed, begin: begin}, nil
 	}, config)
 }
 
-type managedTx struct {
-	pgx.Tx
-}
-
-func (managedTx) Commit(context.Context) error {
-	return errManaged
-}
-
-func (managedTx) Rollback(context.Context) error {
-	return errManaged
-}
-
+// A session sends its BEGIN together with its first statement, which is always the SDK's. That saves one of the four round trips of
+// a typical operation.
 type session struct {
-	pgx.Tx
+	conn *pgxpool.Conn
+	tx   *managedTx
+	// closed replaces the handle of tx at the end.
+	closed pgx.Tx
+	// begin is empty once it is sent.
+	begin string
 }
 
-func (s session) Exec(ctx context.Context, query string, args ...any) (int64, error) {
-	tag, err := s.Tx.Exec(ctx, query, args...)
-	return tag.RowsAffected(), err
+func (s *session) Exec(ctx context.Context, query string, args ...any) (changed int64, err error) {
+	err = s.run(ctx, query, args, func(rows pgx.Rows) error {
+		rows.Close()
+		changed = rows.CommandTag().RowsAffected()
+		return nil
+	})
+	return changed, err
 }
 
-func (s session) Query(ctx context.Context, each func(holdfast.Row) error, query string, args ...any) error {
-	rows, err := s.Tx.Query(ctx, query, args...)
-	if err != nil {
-		return err
-	}
-	defer rows.Close()
-	for rows.Next() {
-		if err := each(rows); err != nil {
-			return err
+func (s *session) Query(ctx context.Context, each func(holdfast.Row) error, query string, args ...any) error {
+	return s.run(ctx, query, args, func(rows pgx.Rows) (err error) {
+		for err == nil && rows.Next() {
+			err = each(rows)
 		}
-	}
-	return rows.Err()
+		return err
+	})
 }
 
-// Commit also detects a transaction that a statement has ended. PostgreSQL would acknowledge its commit with a warning.
-func (s session) Commit(ctx context.Context) error {
-	if s.Conn().PgConn().TxStatus() == 'I' {
-		_ = s.Tx.Rollback(ctx)
+func (s *session) run(ctx context.Context, query string, args []any, read func(pgx.Rows) error) error {
+	var batch pgx.Batch
+	if s.begin != "" {
+		batch.Queue(s.begin)
+		s.begin = ""
+	}
+	batch.Queue(query, args...).Query(read)
+	return s.conn.SendBatch(ctx, &batch).Close()
+}
+
+func (s *session) Commit(ctx context.Context) error {
+	defer s.release(ctx)
+	// PostgreSQL would acknowledge the commit with a warning.
+	if !s.isInTransaction() {
 		return errors.New("a statement has ended the transaction")
 	}
-	return s.Tx.Commit(ctx)
+	tag, err := s.conn.Exec(ctx, "commit")
+	if err == nil && tag.String() == "ROLLBACK" {
+		return pgx.ErrTxCommitRollback
+	}
+	return err
+}
+
+func (s *session) Rollback(ctx context.Context) (err error) {
+	defer s.release(ctx)
+	if s.isInTransaction() {
+		_, err = s.conn.Exec(ctx, "rollback")
+	}
+	return err
+}
+
+func (s *session) isInTransaction() bool {
+	return s.conn.Conn().PgConn().TxStatus() != 'I'
+}
+
+// release relies on the pool to close a connection that is still in a transaction.
+func (s *session) release(ctx context.Context) {
+	s.tx.close(ctx, s.closed)
+	s.conn.Release()
 }

@@ -2,6 +2,7 @@ package link
 
 import (
 	"context"
+	"runtime"
 	"sync"
 
 	"google.golang.org/grpc"
@@ -69,6 +70,8 @@ func (o *Outbox) Send(ctx context.Context, stream grpc.ClientStream) {
 			return
 		case <-o.wake:
 		}
+		// On busy processors, this lets the other senders join the frame. On idle ones, it returns at once.
+		runtime.Gosched()
 		o.mu.Lock()
 		queue, closed := o.queue, o.closed
 		o.queue = nil
