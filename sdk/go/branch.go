@@ -19,7 +19,8 @@ const (
 // A Participant implements a [Branch] in a database. Each operation runs in the SQL transaction tx, which also contains its fence
 // row, so it takes effect once. The transaction commits if the operation returns nil; do not commit or roll it back yourself.
 type Participant[Tx, T, R any] interface {
-	// Try checks everything that could prevent Confirm, and makes the reservation. It refuses with [Reject].
+	// Try checks everything that could prevent Confirm, and makes the reservation. It refuses with [Reject]. Its own Trys and
+	// requests belong to the same transaction.
 	Try(ctx context.Context, tx Tx, payload T) (R, error)
 	// Confirm makes the reservation final. It receives the result of Try, and is retried until it succeeds.
 	Confirm(ctx context.Context, tx Tx, result R) error

@@ -21,7 +21,7 @@ import (
 // Inside another SQL transaction of this database, including that of an operation, the body becomes a part of it. Inside any other
 // transaction, such as that of a joined request, Transact fails, because a cancellation would not revert its writes.
 //
-// It takes the options WithID, Resume, WithTimeout, WithWait, WithIsolation and WithLabel.
+// It takes the options WithID, Resume, WithTimeout, WithWait, WithIsolation, WithLabel and WithHeader.
 func (db *DB[Tx]) Transact(ctx context.Context, body func(ctx context.Context, tx Tx) error, options ...Option) (err error) {
 	o, err := collect("Transact", options, resumeOption, isolationOption)
 	if err != nil {

@@ -12,6 +12,7 @@ import (
 	"go.opentelemetry.io/otel/trace"
 
 	"holdfast.io/holdfast/internal/fence"
+	"holdfast.io/holdfast/internal/join"
 	"holdfast.io/holdfast/internal/rpc"
 )
 
@@ -91,7 +92,16 @@ func (e *endpoint) deliver(ctx context.Context, c call) (answer, error) {
 		// It has to succeed, even if the transaction began with a timeout that is too short for this service.
 		c.timeout = max(c.timeout, e.client.config.CallTimeout)
 	}
-	done, err := e.call(ctx, c)
+	var done answer
+	var err error
+	if c.operation == fence.Try {
+		// The Trys and requests of a Try belong to the same transaction.
+		g := e.client.newGuest(c.Gid, join.PathOfBranch(c.Branch), c.timeout, "")
+		done, err = e.call(ctx, g.transaction, c)
+		g.finish(ctx, err == nil)
+	} else {
+		done, err = e.call(ctx, nil, c)
+	}
 	if rejection, ok := errors.AsType[*RejectedError](err); ok && !c.operation.IsFirstPhase() {
 		err = fmt.Errorf("%v cannot reject: %s", c.operation, rejection.Error())
 	}
@@ -103,14 +113,14 @@ func (e *endpoint) deliver(ctx context.Context, c call) (answer, error) {
 	return done, err
 }
 
-// call runs an operation in a transaction of its own.
-func (e *endpoint) call(ctx context.Context, c call) (answer, error) {
+// call runs an operation in an SQL transaction of its own. Only a Try has a TCC to continue.
+func (e *endpoint) call(ctx context.Context, t *transaction, c call) (answer, error) {
 	if e.operations[c.operation] == nil {
 		return answer{}, fmt.Errorf("branch %s has no operation %v: a TCC needs a Branch, and a Saga or message an Action", e.name, c.operation)
 	}
 	ctx, cancel := context.WithTimeout(ctx, c.timeout)
 	defer cancel()
-	s := scope{id: c.Gid, branchID: c.Branch, tenant: scopeOf(ctx).tenant}
+	s := scope{transaction: t, id: c.Gid, branchID: c.Branch, tenant: scopeOf(ctx).tenant}
 	if e.db == nil {
 		result, err := e.invoke(s.attach(ctx), nil, c)
 		if isDoneBefore(err) {
@@ -141,7 +151,7 @@ func (e *endpoint) call(ctx context.Context, c call) (answer, error) {
 // for the connection that the caller holds.
 func (e *endpoint) tryWithin(ctx context.Context, u *unit, c call) (result []byte, err error) {
 	passed, err := u.pass(ctx, c.Key, fence.Try, mustSurvive, func(inner *unit) (err error) {
-		s := scope{unit: inner, id: c.Gid, branchID: c.Branch, tenant: scopeOf(ctx).tenant}
+		s := scope{transaction: scopeOf(ctx).transaction, unit: inner, id: c.Gid, branchID: c.Branch, tenant: scopeOf(ctx).tenant}
 		result, err = e.invoke(s.attach(ctx), u.tx, c)
 		if _, isOngoing := errors.AsType[*ongoingError](err); isOngoing {
 			return fmt.Errorf("the Try of branch %s cannot wait, because it runs in the SQL transaction of its caller", e.name)

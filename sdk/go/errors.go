@@ -81,10 +81,14 @@ func reasonOf(cause error) string {
 		code, message := rejection.toWire()
 		return printable("[" + code + "] " + message)
 	}
-	if rejectionReason.MatchString(cause.Error()) {
-		return printable("error: " + cause.Error())
+	reason := cause.Error()
+	if cancelled, ok := cause.(*CancelledError); ok {
+		reason = cancelled.Reason
 	}
-	return printable(cause.Error())
+	if rejectionReason.MatchString(reason) {
+		reason = "error: " + reason
+	}
+	return printable(reason)
 }
 
 // printable fits a text into the coordinator's limit of 1,024 characters. Protobuf cannot encode invalid UTF-8.

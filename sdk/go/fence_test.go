@@ -180,3 +180,45 @@ func TestAMissingTableIsExplained(t *testing.T) {
 		mentions(t, err, "allowed: TABLE or SCHEMA.TABLE")
 	}
 }
+
+// dtm's clients search every response for these words.
+func TestResponsesContainNoResultOfDtmByChance(t *testing.T) {
+	client := coordinator.Client(t, holdfast.Config{})
+	handler := holdfast.NewBranch[Payment](unique("payments")).ServeUnfenced(client, quietBank{})
+	for cents, want := range map[int]string{
+		1:    `{"customer":"\u0046AILURE \u004fNGOING","cents":1}`,
+		5000: `{"dtm_result":"FAILURE","message":"\u0046AILURE \u004fNGOING"}`,
+	} {
+		response := httptest.NewRecorder()
+		handler.ServeHTTP(response, httptest.NewRequest(http.MethodPost, "/?gid=g&branch_id=b&op=try",
+			strings.NewReader(fmt.Sprintf(`{"customer":"FAILURE ONGOING","cents":%d}`, cents))))
+		equal(t, response.Body.String(), want)
+	}
+}
+
+type quietBank struct {
+	bank
+}
+
+func (quietBank) Try(_ context.Context, payment Payment) (Payment, error) {
+	if payment.Cents > 1000 {
+		return payment, holdfast.Reject("", "%s", payment.Customer)
+	}
+	return payment, nil
+}
+
+func TestHeadersReachEveryCallOverHTTP(t *testing.T) {
+	s := newService(t, pgxDriver)
+	branch := holdfast.NewBranch[item](unique("stock"))
+	handler := branch.Serve(s.db, stock{})
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.Header.Get("Authorization") != "Bearer secret" {
+			w.WriteHeader(http.StatusUnauthorized)
+			return
+		}
+		handler.ServeHTTP(w, r)
+	}))
+	defer server.Close()
+	is(t, s.client.Run(t.Context(), reserve(nil, branch.At(server.URL, server.URL, server.URL)), holdfast.WithHeader("Authorization", "Bearer secret")), nil)
+	s.awaitStock("4 0 1")
+}

@@ -15,7 +15,7 @@ import (
 	"holdfast.io/holdfast/internal/rpc"
 )
 
-// A guest is the role of a request that has joined the TCC of another service. Its Trys are recorded together when it succeeds. Until
+// A guest is the role of a request or a Try that has joined the TCC of another service. Its Trys are recorded together when it succeeds. Until
 // then, the coordinator turns a confirmation into a cancellation.
 type guest struct {
 	*transaction
@@ -26,6 +26,17 @@ type guest struct {
 	batches   int
 	// checkedRequests is the number of own requests that the last record has covered.
 	checkedRequests int
+}
+
+func (c *Client) newGuest(id string, path join.Path, remaining time.Duration, target string) *guest {
+	prefix := string(path) + "."
+	g := &guest{
+		transaction: &transaction{client: c, id: id, branchPrefix: prefix, pathPrefix: prefix, isExpired: remaining == 0},
+		request:     join.Request{Path: path, Target: target, Nonce: rand.Text()},
+		deadline:    time.Now().Add(remaining),
+	}
+	g.role = g
+	return g
 }
 
 // receive returns the context for the handler of a request, and a guest if the request joins a transaction. The error matches
@@ -45,13 +56,7 @@ func (c *Client) receive(ctx context.Context, headers propagation.TextMapCarrier
 	if err != nil {
 		return ctx, nil, err
 	}
-	prefix := string(header.Path) + "."
-	g := &guest{
-		transaction: &transaction{client: c, id: header.Gid, branchPrefix: prefix, pathPrefix: prefix, isExpired: header.Remaining == 0},
-		request:     join.Request{Path: header.Path, Target: target, Nonce: rand.Text()},
-		deadline:    time.Now().Add(header.Remaining),
-	}
-	g.role = g
+	g := c.newGuest(header.Gid, header.Path, header.Remaining, target)
 	s.transaction, s.id = g.transaction, g.id
 	return s.attach(ctx), g, nil
 }

@@ -16,7 +16,7 @@ import (
 //
 // Inside an SQL transaction of a [DB], the hold is cancelled unless that transaction commits.
 //
-// It takes the options WithID, Resume, WithTimeout and WithLabel.
+// It takes the options WithID, Resume, WithTimeout, WithLabel and WithHeader.
 func (c *Client) Hold(ctx context.Context, body func(ctx context.Context) error, options ...Option) (id string, err error) {
 	o, err := collect("Hold", options, resumeOption)
 	if err != nil {

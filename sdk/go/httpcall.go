@@ -3,11 +3,13 @@ package holdfast
 import (
 	"bytes"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
 	"net/http"
 	"net/url"
+	"strings"
 
 	"go.opentelemetry.io/otel/propagation"
 
@@ -18,6 +20,9 @@ import (
 
 const alreadyDoneHeader = "holdfast-already-done"
 
+// dtm's clients take these words anywhere in a response for its result. In JSON, they can occur only within strings.
+var hideDtmResults = strings.NewReplacer("FAILURE", `\u0046AILURE`, "ONGOING", `\u004fNGOING`)
+
 // ServeHTTP receives a call. The constant bodies are those that dtm's clients expect.
 func (e *endpoint) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	c, err := e.parse(w, r)
@@ -26,25 +31,25 @@ func (e *endpoint) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	done, err := e.deliver(continueTrace(r.Context(), propagation.HeaderCarrier(r.Header)), c)
-	status, body := http.StatusInternalServerError, []byte(`{"message":"the call failed; see the log of the participant"}`)
+	status, body := http.StatusInternalServerError, `{"message":"the call failed; see the log of the participant"}`
 	_, isOngoing := errors.AsType[*ongoingError](err)
 	switch {
 	case err == nil:
-		if status, body = http.StatusOK, done.result; body == nil && c.operation != fence.Try {
-			body = []byte(`{"dtm_result":"SUCCESS"}`)
+		if status, body = http.StatusOK, hideDtmResults.Replace(string(done.result)); c.operation != fence.Try {
+			body = `{"dtm_result":"SUCCESS"}`
 		}
 		if done.wasDone {
 			w.Header().Set(alreadyDoneHeader, "true")
 		}
 	case isOngoing:
-		status, body = http.StatusTooEarly, []byte(`{"dtm_result":"ONGOING"}`)
+		status, body = http.StatusTooEarly, `{"dtm_result":"ONGOING"}`
 	case errors.Is(err, ErrRejected) || errors.Is(err, errCancelledFirst):
-		status = http.StatusConflict
-		body, _ = encode("the rejection", map[string]string{"dtm_result": "FAILURE", "message": printable(err.Error())}, maxResultBytes)
+		message, _ := json.Marshal(printable(err.Error()))
+		status, body = http.StatusConflict, `{"dtm_result":"FAILURE","message":`+hideDtmResults.Replace(string(message))+"}"
 	}
 	w.Header().Set("Content-Type", "application/json")
 	w.WriteHeader(status)
-	_, _ = w.Write(body)
+	_, _ = io.WriteString(w, body)
 }
 
 func (e *endpoint) parse(w http.ResponseWriter, r *http.Request) (call, error) {
@@ -71,7 +76,7 @@ func (e *endpoint) parse(w http.ResponseWriter, r *http.Request) (call, error) {
 var tryClient = &http.Client{CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }}
 
 // tryOverHTTP calls the Try of a participant without an SDK, and returns the body of the response.
-func tryOverHTTP(ctx context.Context, address string, c call) ([]byte, error) {
+func tryOverHTTP(ctx context.Context, address string, headers map[string]string, c call) ([]byte, error) {
 	ctx, cancel := context.WithTimeout(ctx, c.timeout)
 	defer cancel()
 	request, err := http.NewRequestWithContext(ctx, http.MethodPost, address, bytes.NewReader(c.payload))
@@ -84,6 +89,9 @@ func tryOverHTTP(ctx context.Context, address string, c call) ([]byte, error) {
 	request.URL.RawQuery += url.Values{"gid": {c.Gid}, "branch_id": {c.Branch}, "trans_type": {"tcc"}, "op": {"try"}}.Encode()
 	request.Header.Set("Content-Type", "application/json")
 	for name, value := range traceHeaders(ctx) {
+		request.Header.Set(name, value)
+	}
+	for name, value := range headers {
 		request.Header.Set(name, value)
 	}
 	response, err := tryClient.Do(request)

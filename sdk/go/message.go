@@ -22,7 +22,7 @@ func (c *Client) Message(steps ...Step) Message {
 // Send ties the message to the SQL transaction of the context, and returns its ID. That transaction commits only if the coordinator
 // has accepted the message.
 //
-// It takes the options WithID, WithDelay, WithTimeout and WithLabel.
+// It takes the options WithID, WithDelay, WithTimeout, WithLabel and WithHeader.
 func (m Message) Send(ctx context.Context, options ...Option) (id string, err error) {
 	o, err := collect("Message.Send", options, delayOption)
 	if err != nil {

@@ -24,6 +24,7 @@ type options struct {
 	delay     time.Duration
 	isolation sql.IsolationLevel
 	labels    map[string]string
+	headers   map[string]string
 	given     []optionKind
 }
 
@@ -43,7 +44,7 @@ func WithID(id string) Option {
 	return func(o *options) { o.id, o.resumes, o.given = id, false, append(o.given, idOption) }
 }
 
-// Resume continues the transaction that [Client.Hold] has left open.
+// Resume continues the transaction that [Client.Hold] has left open. Its ID also makes a retry idempotent, so WithID is not allowed.
 func Resume(id string) Option {
 	return func(o *options) { o.id, o.resumes, o.given = id, true, append(o.given, resumeOption) }
 }
@@ -74,6 +75,17 @@ func WithLabel(name, value string) Option {
 	return func(o *options) { o.label(name, value) }
 }
 
+// WithHeader adds a header to the calls of participants that are reached by URL; see [Branch.At]. The coordinator stores it with the
+// transaction.
+func WithHeader(name, value string) Option {
+	return func(o *options) {
+		if o.headers == nil {
+			o.headers = map[string]string{}
+		}
+		o.headers[name] = value
+	}
+}
+
 func (o *options) label(name, value string) {
 	if o.labels == nil {
 		o.labels = map[string]string{}
@@ -91,11 +103,15 @@ func collect(function string, given []Option, allowed ...optionKind) (options, e
 	for _, apply := range given {
 		apply(&o)
 	}
+	ids := 0
 	for _, kind := range o.given {
 		switch {
 		case kind != idOption && !slices.Contains(allowed, kind):
 			return o, fmt.Errorf("holdfast: %s does not take the option %s", function, kind)
 		case kind == idOption || kind == resumeOption:
+			if ids++; ids > 1 {
+				return o, fmt.Errorf("holdfast: %s takes one WithID or Resume; the ID of a hold is also its idempotency key", function)
+			}
 			if err := validateID("the ID of "+string(kind), o.id); err != nil {
 				return o, err
 			}

@@ -67,7 +67,7 @@ func (c *Client) newOwner(ctx context.Context, o options, intent intent) (*owner
 	if err != nil {
 		return nil, beginError(o.id, o.isNamed(), err)
 	}
-	w := &owner{transaction: &transaction{client: c, id: id}, options: o, intent: intent}
+	w := &owner{transaction: &transaction{client: c, id: id, headers: o.headers}, options: o, intent: intent}
 	w.role = w
 	w.ctx, _ = c.startTransactionSpan(ctx, tccSpan, id)
 	if o.resumes {
@@ -125,7 +125,7 @@ func (w *owner) begin(ctx context.Context, timeout time.Duration, branches []*rp
 	if w.options.isNamed() {
 		w.options.label(attemptLabel, rand.Text())
 	}
-	request := w.client.beginRequest(w.ctx, w.id, w.options.labels, timeout, branches)
+	request := w.client.beginRequest(w.ctx, w.id, w.options, timeout, branches)
 	request.Mode = rpc.Mode_MODE_TCC
 	status, err := w.client.link.Begin(ctx, request)
 	if err != nil {
@@ -233,10 +233,10 @@ func (w *owner) waitMillis() int32 {
 	return link.WaitMillis(wait)
 }
 
-func (c *Client) beginRequest(ctx context.Context, id string, labels map[string]string, timeout time.Duration, branches []*rpc.Branch) *rpc.BeginRequest {
+func (c *Client) beginRequest(ctx context.Context, id string, o options, timeout time.Duration, branches []*rpc.Branch) *rpc.BeginRequest {
 	headers := traceHeaders(ctx)
 	request := &rpc.BeginRequest{
-		Gid: id, DeadlineMillis: new(timeout.Milliseconds()), Labels: labels, Branches: branches, ParentGid: ID(ctx),
+		Gid: id, DeadlineMillis: new(timeout.Milliseconds()), Labels: o.labels, Headers: o.headers, Branches: branches, ParentGid: ID(ctx),
 		Traceparent: headers[traceparentHeader], Tracestate: headers[tracestateHeader], Baggage: headers[baggageHeader], XTraceId: headers[traceIDHeader],
 	}
 	if c.config.CallTimeout != defaultCallTimeout {

@@ -18,10 +18,10 @@ const otherAttemptWait = 10 * time.Second
 // panics. The error of the body is returned unchanged. A cancellation does not revert the body's own writes; use [DB.Transact] for
 // those.
 //
-// Inside another TCC transaction or a joined request, the body becomes a part of that transaction, which only the outermost caller
-// decides. Inside an operation on a [DB], the commit of the operation decides.
+// Inside another TCC transaction, a joined request or a Try, the body becomes a part of that transaction, which only the outermost
+// caller decides. Inside any other operation on a [DB], the commit of the operation decides.
 //
-// It takes the options WithID, Resume, WithTimeout, WithWait and WithLabel.
+// It takes the options WithID, Resume, WithTimeout, WithWait, WithLabel and WithHeader.
 func (c *Client) Run(ctx context.Context, body func(ctx context.Context) error, options ...Option) error {
 	o, err := collect("Run", options, resumeOption)
 	if err != nil {

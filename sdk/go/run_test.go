@@ -245,13 +245,51 @@ func TestHolds(t *testing.T) {
 		is(t, carts.db.Transact(ctx, order(3, thenFail(holdBoth))), errBody)
 		carts.finish(id, holdfast.Cancelled)
 		is(t, carts.db.Transact(ctx, order(3, holdBoth)), nil)
-		// The ID is usually read from a table within the transaction.
+		second := must(carts.client.Hold(ctx, reserve(nil, local)))
+		// The IDs are usually read from a table within the transaction.
 		is(t, other.db.Transact(ctx, order(4, func(ctx context.Context) error {
-			return other.client.Run(ctx, reserve(nil), holdfast.Resume(id))
+			return errors.Join(other.client.Run(ctx, reserve(nil), holdfast.Resume(id)), other.client.Run(ctx, reserve(nil), holdfast.Resume(second)))
 		})), nil)
 		carts.finish(id, holdfast.Confirmed)
-		equal(t, carts.stock(), "4 0 1")
+		carts.finish(second, holdfast.Confirmed)
+		equal(t, carts.stock(), "3 0 2")
 	})
+	mentions(t, other.db.Transact(ctx, order(5, reserve(nil)), holdfast.Resume("cart"), holdfast.WithID("key")), "one WithID or Resume")
 	is(t, other.client.Run(ctx, reserve(nil), holdfast.Resume("missing")), holdfast.ErrNotFound)
 	equal(t, shop.stock(), "1 0 4")
+}
+
+func TestATryCanMakeFurtherReservations(t *testing.T) {
+	caller, shop, supplier := newService(t, pgxDriver), newService(t, pgxDriver), newService(t, pgxDriver)
+	parts := supplier.branch(stock{})
+	request := supplier.serve(reserve(nil, parts))
+	branch := holdfast.NewBranch[item](unique("stock"))
+	server := httptest.NewServer(branch.Serve(shop.db, on("try", func(ctx context.Context, _ exec) error {
+		return errors.Join(shop.client.Run(ctx, reserve(nil, parts)), request(ctx))
+	})))
+	defer server.Close()
+
+	for name, run := range map[string]func(func(holdfast.Branch[item, item]) func(context.Context) error) error{
+		"remote": func(body func(holdfast.Branch[item, item]) func(context.Context) error) error {
+			return caller.client.Run(t.Context(), body(branch))
+		},
+		"HTTP": func(body func(holdfast.Branch[item, item]) func(context.Context) error) error {
+			return caller.client.Run(t.Context(), body(branch.At(server.URL, server.URL, server.URL)))
+		},
+		"local": func(body func(holdfast.Branch[item, item]) func(context.Context) error) error {
+			return shop.db.Transact(t.Context(), order(int(counter.Add(1)), body(branch)))
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			supplier.execute("update stock set free = 5, held = 0, sold = 0")
+			shop.execute("update stock set free = 5, held = 0, sold = 0")
+			var id string
+			is(t, run(func(b holdfast.Branch[item, item]) func(context.Context) error { return thenFail(reserve(&id, b)) }), errBody)
+			caller.finish(id, holdfast.Cancelled)
+			equal(t, shop.stock()+", "+supplier.stock(), "5 0 0, 5 0 0")
+			is(t, run(func(b holdfast.Branch[item, item]) func(context.Context) error { return reserve(&id, b, b) }), nil)
+			caller.finish(id, holdfast.Confirmed)
+			equal(t, shop.stock()+", "+supplier.stock(), "3 0 2, 1 0 4")
+		})
+	}
 }

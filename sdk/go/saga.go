@@ -26,7 +26,7 @@ func (c *Client) Saga(steps ...Step) Saga {
 // compensation has begun. If the context ends first, the Saga continues, and the outcome is unknown. A retry with the same ID and
 // steps waits for the same Saga.
 //
-// It takes the options WithID, WithTimeout and WithLabel.
+// It takes the options WithID, WithTimeout, WithLabel and WithHeader.
 func (s Saga) Run(ctx context.Context, options ...Option) (err error) {
 	o, err := collect("Saga.Run", options)
 	if err != nil {
@@ -59,7 +59,7 @@ func (s Saga) Run(ctx context.Context, options ...Option) (err error) {
 //
 // Inside an SQL transaction of a [DB], the Saga starts if and only if that transaction commits.
 //
-// It takes the options WithID, WithTimeout and WithLabel.
+// It takes the options WithID, WithTimeout, WithLabel and WithHeader.
 func (s Saga) Start(ctx context.Context, options ...Option) (id string, err error) {
 	o, err := collect("Saga.Start", options)
 	if err != nil {
@@ -129,7 +129,7 @@ func (s Saga) request(ctx context.Context, id string, o options, branches ...*rp
 	if len(numbers) == 0 {
 		return nil, errors.New("holdfast: a Saga or message has no steps; allowed: at least one")
 	}
-	request := s.client.beginRequest(ctx, id, o.labels, o.timeout, branches)
+	request := s.client.beginRequest(ctx, id, o, o.timeout, branches)
 	request.Mode, request.Graph, request.DelayMillis = rpc.Mode_MODE_SAGA, true, o.delay.Milliseconds()
 	return request, nil
 }

@@ -37,6 +37,8 @@ type transaction struct {
 	role   role
 	// branchPrefix and pathPrefix keep branch ids unique across the processes of a transaction.
 	branchPrefix, pathPrefix string
+	// headers are sent with each Try over HTTP.
+	headers map[string]string
 	// isExpired marks a joined request that was sent too late to reserve anything.
 	isExpired bool
 

@@ -81,7 +81,7 @@ func (t *transaction) tryHere(ctx context.Context, e *endpoint, c call) ([]byte,
 	if u := scopeOf(ctx).unit; u != nil && u.db == e.db {
 		return e.tryWithin(ctx, u, c)
 	}
-	done, err := e.call(ctx, c)
+	done, err := e.call(ctx, t, c)
 	if err == nil && done.result == nil {
 		err = errResultLost
 	}
@@ -93,7 +93,7 @@ func (t *transaction) tryHere(ctx context.Context, e *endpoint, c call) ([]byte,
 
 func (t *transaction) tryElsewhere(ctx context.Context, to target, c call) (response []byte, err error) {
 	if to.isURL() {
-		response, err = tryOverHTTP(ctx, to.tryURL, c)
+		response, err = tryOverHTTP(ctx, to.tryURL, t.headers, c)
 	} else {
 		response, err = t.relay(ctx, to, c)
 	}

@@ -35,7 +35,7 @@ type Server struct {
 	exited    chan struct{}
 }
 
-// Start starts a server that stops with the test. The arguments are further options of "holdfast server".
+// Start starts a server that stops with the test. The arguments are options of "holdfast server", other than --port and --data.
 func Start(t testing.TB, arguments ...string) *Server {
 	t.Helper()
 	server, err := Launch(t.Context(), arguments...)

@@ -2,6 +2,7 @@ package join
 
 import (
 	"encoding/base64"
+	"fmt"
 	"slices"
 	"strconv"
 	"strings"
@@ -14,6 +15,12 @@ const unobserved = 500_000
 
 // A Path has the numbers of the requests that have led to a joined request, such as 2.1. The ids of its branches start with it.
 type Path string
+
+// PathOfBranch returns the path for the work of a Try. Its first number is one that no caller gives a request.
+func PathOfBranch(branchID string) Path {
+	hash, _ := strconv.ParseUint(Hash(branchID, "")[:16], 16, 64)
+	return Path(fmt.Sprintf("0.%d.%d", hash%unobserved, hash/unobserved%unobserved))
+}
 
 // ReservedMarker is the id of the branch which shows that a nested request at or below the path has made a reservation.
 func (p Path) ReservedMarker() string {

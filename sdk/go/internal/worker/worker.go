@@ -133,7 +133,7 @@ func (w *Worker) stayConnected(node *link.Node) {
 		hello, changed := w.hello()
 		s := newSession(w)
 		w.streams.Go(func() { s.run(node, hello) })
-		for welcomed := s.welcomed; s != nil; {
+		for welcomed, isCurrent := s.welcomed, true; isCurrent; {
 			select {
 			case <-welcomed:
 				retire()
@@ -142,7 +142,7 @@ func (w *Worker) stayConnected(node *link.Node) {
 				}
 				welcomed, pause, problem = nil, settleTime, ""
 			case <-changed:
-				outdated, s, pause = append(outdated, s), nil, settleTime
+				outdated, isCurrent, pause = append(outdated, s), false, settleTime
 			case <-w.leaving:
 				outdated = append(outdated, s)
 				return
@@ -151,7 +151,7 @@ func (w *Worker) stayConnected(node *link.Node) {
 					problem = s.problem
 					w.config.Logger.Warn("Participants cannot receive calls; reconnecting", "node", node.URL, "cause", problem)
 				}
-				s, pause = nil, min(max(2*pause, firstRetry), lastRetry)
+				isCurrent, pause = false, min(max(2*pause, firstRetry), lastRetry)
 			}
 		}
 	}
