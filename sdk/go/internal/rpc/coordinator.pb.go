@@ -1510,7 +1510,9 @@ type SignalRequest struct {
 	// 1 to 256 characters. A signal with the same name and id is ignored.
 	Id string `protobuf:"bytes,3,opt,name=id,proto3" json:"id,omitempty"`
 	// JSON; at most 64 KiB.
-	Payload       []byte `protobuf:"bytes,4,opt,name=payload,proto3" json:"payload,omitempty"`
+	Payload []byte `protobuf:"bytes,4,opt,name=payload,proto3" json:"payload,omitempty"`
+	// For workflows: a step has already recorded this signal, which the coordinator has lost in a restore. No wait takes it again.
+	Received      bool `protobuf:"varint,5,opt,name=received,proto3" json:"received,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1571,6 +1573,13 @@ func (x *SignalRequest) GetPayload() []byte {
 		return x.Payload
 	}
 	return nil
+}
+
+func (x *SignalRequest) GetReceived() bool {
+	if x != nil {
+		return x.Received
+	}
+	return false
 }
 
 type AwaitSignalRequest struct {
@@ -5138,12 +5147,13 @@ const file_holdfast_v1_coordinator_proto_rawDesc = "" +
 	"\vtraceparent\x18\x05 \x01(\tR\vtraceparent\x12\x1e\n" +
 	"\n" +
 	"tracestate\x18\x06 \x01(\tR\n" +
-	"tracestate\"_\n" +
+	"tracestate\"{\n" +
 	"\rSignalRequest\x12\x10\n" +
 	"\x03gid\x18\x01 \x01(\tR\x03gid\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12\x0e\n" +
 	"\x02id\x18\x03 \x01(\tR\x02id\x12\x18\n" +
-	"\apayload\x18\x04 \x01(\fR\apayload\"\xb7\x01\n" +
+	"\apayload\x18\x04 \x01(\fR\apayload\x12\x1a\n" +
+	"\breceived\x18\x05 \x01(\bR\breceived\"\xb7\x01\n" +
 	"\x12AwaitSignalRequest\x12\x10\n" +
 	"\x03gid\x18\x01 \x01(\tR\x03gid\x12\x1b\n" +
 	"\tbranch_id\x18\x02 \x01(\tR\bbranchId\x12\x12\n" +

@@ -294,8 +294,17 @@ public sealed interface Command {
     /** Records a step of a workflow. Natural key: gid, step id and phase; the first record counts. */
     record RecordStep(String gid, WorkflowStep step, Payload result) implements OfOwner {}
 
-    /** Sends a signal, which is kept until a workflow waits for it. Natural key: gid, name and id. */
-    record SendSignal(String gid, String name, String id, Payload payload) implements OfWorkflow {}
+    /**
+     * Sends a signal, which is kept until a workflow waits for it. Natural key: gid, name and id.
+     *
+     * @param isReceived whether a workflow reports a signal that it has recorded, and that was lost in a restore
+     */
+    record SendSignal(String gid, String name, String id, Payload payload, boolean isReceived) implements OfWorkflow {
+
+        public SendSignal(String gid, String name, String id, Payload payload) {
+            this(gid, name, id, payload, false);
+        }
+    }
 
     /**
      * Begins a {@link Wait}, or asks for its result. Natural key: gid, branch id and step.

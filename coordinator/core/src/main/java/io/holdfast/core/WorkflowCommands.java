@@ -35,7 +35,7 @@ final class WorkflowCommands {
             return afterDecision(command, live.now);
         }
         return switch (command) {
-            case Command.SendSignal send -> send(live, send);
+            case Command.SendSignal send -> send.isReceived() ? restore(live, send) : send(live, send);
             case Command.Await await -> await(live, await);
             case Command.ReportResult report -> report(live, report);
         };
@@ -86,6 +86,22 @@ final class WorkflowCommands {
             // The workflow may be failing on a signal that this one corrects.
             ledger.changes.nudge(saga.gid());
         }
+        return commit(live, draft);
+    }
+
+    /** A repetition of the signal then succeeds without an effect, as it did before the restore. */
+    private Reply restore(Live live, Command.SendSignal send) {
+        Signal known = live.now.workflow().signal(send.name(), send.id());
+        if (known != null && known.isReceived()) {
+            return new Reply.Done(live.now, false);
+        }
+        Reply refusal = known == null ? overLimit(send, live.now) : null;
+        if (refusal != null) {
+            return refusal;
+        }
+        Draft draft = ledger.draft(live);
+        draft.workflow = draft.workflow
+                .withLast(new Signal(names.shared(send.name()), send.id(), Payload.EMPTY, ledger.wallMillis(), true));
         return commit(live, draft);
     }
 

@@ -12,6 +12,7 @@ import io.holdfast.client.internal.link.NewTransaction;
 import io.holdfast.client.internal.link.NoAnswerException;
 import io.holdfast.client.internal.link.Participant;
 import io.holdfast.client.internal.link.Preparation;
+import io.holdfast.client.internal.link.ReceivedSignal;
 import io.holdfast.client.internal.link.RefusedException;
 import io.holdfast.client.internal.link.Registration;
 import io.holdfast.client.internal.link.Timeline;
@@ -24,6 +25,7 @@ import io.holdfast.core.Payload;
 import io.holdfast.core.Reply;
 import io.holdfast.core.Signal;
 import io.holdfast.core.Transaction;
+import io.holdfast.core.WorkflowState;
 import io.holdfast.engine.Coordinator;
 import io.holdfast.engine.Coordinator.TransactionView;
 import io.holdfast.engine.EngineOptions;
@@ -157,6 +159,18 @@ public class EngineLink implements Link {
         return signal == null
                 ? WaitStatus.of(result.hasEnded(), "", new byte[0])
                 : new WaitStatus.Signalled(signal.id(), signal.payload().bytes().clone());
+    }
+
+    @Override
+    public void restoreSignals(String gid, List<ReceivedSignal> recorded) {
+        WorkflowState known = view(gid).transaction().workflow();
+        for (ReceivedSignal each : recorded) {
+            Signal signal = known.signal(each.name(), each.id());
+            if (signal == null || !signal.isReceived()) {
+                execute(engine -> WorkflowOperations.signal(engine,
+                        new Command.SendSignal(gid, each.name(), each.id(), Payload.EMPTY, true)), ANSWER_LIMIT);
+            }
+        }
     }
 
     @Override

@@ -35,6 +35,8 @@ import java.util.stream.IntStream;
 import org.h2.jdbcx.JdbcDataSource;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Signals, timers, results, patches and delayed messages, on the virtual clock. */
 @HoldfastTest
@@ -128,6 +130,33 @@ class WaitingWorkflowsTest {
         holdfast.signal(gid, "payment", new Payment("p1", 700), "p1");
         assertTooLate(gid);
         assertThat(effects).containsExactly("reserved");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void workflowThatIsSubmittedAgainAfterARestoreKnowsItsSignals(boolean hasEnded) {
+        code = () -> await("payment", Payment.class, ofMinutes(15)).orElseThrow().id()
+                + await("payment", Payment.class, ofMinutes(15)).orElseThrow().id();
+        String gid = start();
+        holdfast.signal(gid, "payment", new Payment("p1", 700), "p 1\u00e9");
+        if (hasEnded) {
+            holdfast.signal(gid, "payment", new Payment("p2", 700), "p2");
+        }
+        coordinator.settle();
+
+        try (Holdfast restored = Holdfast.connect(Map.of("holdfast.server", "embedded"))) {
+            Checkout again = restored.register(Checkout.class, workflow(), Fence.steps(database));
+            var unused = restored.saga().gid(gid).then(again::run, 1).waitUpTo(Duration.ofMillis(hasEnded ? 30_000 : 1))
+                    .run();
+            restored.signal(gid, "payment", new Payment("p1", 700), "p 1\u00e9");
+            restored.signal(gid, "payment", new Payment("p2", 700), "p2");
+
+            if (!hasEnded) {
+                assertThat(restored.result(gid, String.class, ofMinutes(1)).get()).isEqualTo("p1p2");
+            }
+            assertThatThrownBy(() -> restored.signal(gid, "payment", new Payment("p3", 700), "p3"))
+                    .isInstanceOfSatisfying(RejectedException.class, e -> assertThat(e.code()).isEqualTo("too_late"));
+        }
     }
 
     @Test

@@ -22,7 +22,8 @@ final class WorkflowCodec {
     static void encode(Command.OfWorkflow command, LogCommand.Builder to) {
         switch (command) {
             case Command.SendSignal send -> to.setSendSignal(SendSignal.newBuilder().setGid(send.gid())
-                    .setName(send.name()).setId(send.id()).setPayload(CommandEncoder.bytes(send.payload())));
+                    .setName(send.name()).setId(send.id()).setPayload(CommandEncoder.bytes(send.payload()))
+                    .setReceived(send.isReceived()));
             case Command.Await await -> to.setAwaitSignal(AwaitSignal.newBuilder().setGid(await.gid())
                     .setBranchId(await.branchId()).setStep(await.step()).setName(await.name())
                     .setTimeoutMillis(await.timeoutMillis()).setUnreadableId(await.unreadableId()));
@@ -33,7 +34,7 @@ final class WorkflowCodec {
 
     static Command decode(SendSignal from) {
         return new Command.SendSignal(from.getGid(), from.getName(), from.getId(),
-                CommandDecoder.payload(from.getPayload()));
+                CommandDecoder.payload(from.getPayload()), from.getReceived());
     }
 
     static Command decode(AwaitSignal from) {

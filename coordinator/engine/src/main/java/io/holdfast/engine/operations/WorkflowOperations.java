@@ -36,7 +36,8 @@ public final class WorkflowOperations {
 
     public static CompletableFuture<Reply.Done> signal(Coordinator coordinator, Command.SendSignal send) {
         check(send.gid(), send.name(), send.payload());
-        Bounds.text("id", send.id(), 1, MAX_ID_CHARS);
+        // The id that the coordinator gives the signal of a message can be longer.
+        Bounds.text("id", send.id(), 1, send.isReceived() ? 2 * MAX_ID_CHARS : MAX_ID_CHARS);
         return NativeOperations.submit(coordinator, send);
     }
 

@@ -61,7 +61,8 @@ final class RandomCommands {
                     new Limits(1 + random.nextInt(1_000_000), 1 + (random.nextLong() >>> 1 >>> random.nextInt(62)),
                             1 + random.nextInt(1_000), random.nextInt(10)));
             case 9 -> switch (random.nextInt(4)) {
-                case 0 -> new Command.SendSignal(gid(), text(), text(), Payload.of(new byte[random.nextInt(9)]));
+                case 0 -> new Command.SendSignal(gid(), text(), text(), Payload.of(new byte[random.nextInt(9)]),
+                        random.nextBoolean());
                 case 1 ->
                     new Command.Await(gid(), text(), random.nextInt(9), text(), random.nextLong(86_400_000), text());
                 case 2 -> new Command.ReportResult(gid(), text(), text());

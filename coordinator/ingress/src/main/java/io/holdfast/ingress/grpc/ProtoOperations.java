@@ -122,7 +122,7 @@ final class ProtoOperations {
     CompletableFuture<TransactionStatus> signal(Coordinator coordinator, SignalRequest request, TraceContext metadata) {
         return api.signal(tracing.forRequest(coordinator, metadata),
                 new Command.SendSignal(ProtoRequests.known(request).getGid(), request.getName(), request.getId(),
-                        Payload.of(request.getPayload().toByteArray())))
+                        Payload.of(request.getPayload().toByteArray()), request.getReceived()))
                 .thenApply(ProtoOperations::status);
     }
 

@@ -86,6 +86,9 @@ public interface Link extends AutoCloseable {
      */
     WaitStatus awaitSignal(WorkflowWait wait);
 
+    /** Tells the coordinator of those signals that a running workflow has recorded, and that it does not know as received. */
+    void restoreSignals(String gid, List<ReceivedSignal> recorded);
+
     /** Stores the return value of a running workflow, as JSON. */
     void reportResult(String gid, String branchId, String result);
 

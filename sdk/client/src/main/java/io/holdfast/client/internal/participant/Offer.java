@@ -14,9 +14,11 @@ import io.holdfast.client.internal.link.ConfirmBatches;
 import io.holdfast.client.internal.link.Deliveries;
 import io.holdfast.client.internal.link.Link;
 import io.holdfast.client.internal.link.Participant;
+import io.holdfast.client.internal.link.ReceivedSignal;
 import io.holdfast.client.internal.outcome.Lookups;
 import io.holdfast.client.internal.outcome.Reasons;
 import io.holdfast.client.internal.payload.Arguments;
+import io.holdfast.client.internal.step.StoredStep;
 import io.holdfast.client.internal.support.Digests;
 import io.holdfast.client.internal.thread.Scope;
 import io.holdfast.client.internal.trace.TraceScope;
@@ -27,6 +29,7 @@ import io.holdfast.fence.Fence;
 import io.holdfast.fence.FenceResult;
 import io.holdfast.fence.Passage;
 import io.holdfast.fence.internal.sdk.Fences;
+import io.holdfast.fence.internal.workflow.RecordedResults;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
@@ -333,12 +336,25 @@ public final class Offer implements Participant {
 
     private Passage passFence(Delivery delivery, BranchScope scope, Callable<@Nullable Object> method)
             throws Exception {
+        if (isWorkflow()) {
+            return RecordedResults.observe(results -> restoreSignals(scope.gid(), results),
+                    () -> fence.pass(delivery, method));
+        }
         EmptyWaits waits = emptyWaits;
         Callable<Passage> once = () -> waits == null || !scope.isForward() || Fences.joinsCaller(fence)
                 ? fence.pass(delivery, method)
                 : EmptyWaits.deliver(() -> fence.pass(delivery, () -> waits.watch(scope, delivery.call(), method)));
         // The writes of the earlier attempt must be rolled back first.
         return skipsUndoOfFailure() ? withNewAttempt(scope, once) : once.call();
+    }
+
+    /** A coordinator that was restored from a backup would deliver these signals again, or call them too late. */
+    private void restoreSignals(String gid, List<String> results) {
+        List<ReceivedSignal> recorded = results.stream().flatMap(result -> new StoredStep(result).signal().stream())
+                .toList();
+        if (!recorded.isEmpty()) {
+            link.restoreSignals(gid, recorded);
+        }
     }
 
     @Nullable

@@ -24,6 +24,7 @@ import io.holdfast.client.internal.link.NoAnswerException;
 import io.holdfast.client.internal.link.NodeStatus;
 import io.holdfast.client.internal.link.Participant;
 import io.holdfast.client.internal.link.Preparation;
+import io.holdfast.client.internal.link.ReceivedSignal;
 import io.holdfast.client.internal.link.RefusedException;
 import io.holdfast.client.internal.link.Registration;
 import io.holdfast.client.internal.link.Timeline;
@@ -47,6 +48,7 @@ import io.holdfast.rpc.v1.RegisterRequest;
 import io.holdfast.rpc.v1.ReportResultRequest;
 import io.holdfast.rpc.v1.ResolveRequest;
 import io.holdfast.rpc.v1.SignalRequest;
+import io.holdfast.rpc.v1.SignalView;
 import io.holdfast.rpc.v1.StreamReply;
 import io.holdfast.rpc.v1.StreamRequest;
 import io.holdfast.rpc.v1.TransactionSummary;
@@ -71,6 +73,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import javax.net.ssl.SSLHandshakeException;
 import org.jspecify.annotations.Nullable;
 
@@ -566,6 +569,16 @@ public final class RemoteLink implements Link {
         AwaitSignalReply reply = exchangeIfSupported(ANSWER_LIMIT, StreamRequest.newBuilder().setAwaitSignal(request),
                 StreamReply::getAwaited, stub -> stub.awaitSignal(request));
         return WaitStatus.of(reply.getEnded(), reply.getSignalId(), reply.getPayload().toByteArray());
+    }
+
+    @Override
+    public void restoreSignals(String gid, List<ReceivedSignal> recorded) {
+        Set<ReceivedSignal> known = ask(ANSWER_LIMIT, stub -> stub.get(GetRequest.newBuilder().setGid(gid).build()))
+                .getSignalsList().stream().filter(SignalView::getReceived)
+                .map(signal -> new ReceivedSignal(signal.getName(), signal.getId())).collect(Collectors.toSet());
+        recorded.stream().filter(signal -> !known.contains(signal)).forEach(signal -> ask(ANSWER_LIMIT,
+                stub -> stub.signal(SignalRequest.newBuilder().setGid(gid).setName(signal.name()).setId(signal.id())
+                        .setReceived(true).build())));
     }
 
     @Override

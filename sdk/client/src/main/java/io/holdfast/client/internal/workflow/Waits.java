@@ -3,6 +3,7 @@ package io.holdfast.client.internal.workflow;
 import io.holdfast.api.ErrorCode;
 import io.holdfast.api.OngoingException;
 import io.holdfast.client.internal.link.Link;
+import io.holdfast.client.internal.link.ReceivedSignal;
 import io.holdfast.client.internal.link.RefusedException;
 import io.holdfast.client.internal.link.WaitStatus;
 import io.holdfast.client.internal.link.WorkflowWait;
@@ -30,6 +31,7 @@ public final class Waits {
 
     private final Link link;
     private final WorkflowWait wait;
+    private @Nullable ReceivedSignal taken;
 
     private Waits(Link link, WorkflowWait wait) {
         this.link = link;
@@ -59,7 +61,7 @@ public final class Waits {
         Waits waits = new Waits(workflow.link(),
                 new WorkflowWait(workflow.gid(), workflow.branch(), steps.next(), signal, Link.delayOf(timeout), ""));
         return new WorkflowStep<>(RecordedSteps.Kind.WAIT, steps, workflow, name, type, () -> work.apply(waits))
-                .runOrReplay(null);
+                .taking(() -> waits.taken).runOrReplay(null);
     }
 
     private boolean isSignalled() {
@@ -114,6 +116,7 @@ public final class Waits {
         if (status instanceof WaitStatus.Suspended) {
             throw new OngoingException(AT_ONCE);
         }
+        taken = status instanceof WaitStatus.Signalled signal ? new ReceivedSignal(wait.name(), signal.id()) : null;
         return status;
     }
 }

@@ -6,6 +6,7 @@ import io.holdfast.api.RejectedException;
 import io.holdfast.api.UnknownOutcomeException;
 import io.holdfast.client.Outcome;
 import io.holdfast.client.Workflow;
+import io.holdfast.client.internal.link.ReceivedSignal;
 import io.holdfast.client.internal.outcome.Outcomes;
 import io.holdfast.client.internal.outcome.WorkflowRules;
 import io.holdfast.client.internal.participant.BranchScope;
@@ -16,6 +17,7 @@ import io.holdfast.client.internal.trace.TraceScope;
 import io.holdfast.fence.internal.workflow.RecordedSteps;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** One call of {@link Workflow#step}: runs the step in its scope, or replays it. For one thread. */
@@ -29,6 +31,7 @@ public final class WorkflowStep<T extends @Nullable Object> {
     private final String name;
     private final StepResults<T> results;
     private final Callable<T> work;
+    private Supplier<@Nullable ReceivedSignal> signal = () -> null;
     private boolean hasRun;
 
     WorkflowStep(RecordedSteps.Kind kind, RecordedSteps steps, BranchScope workflow, String name, Class<T> type,
@@ -41,6 +44,12 @@ public final class WorkflowStep<T extends @Nullable Object> {
         this.name = name;
         this.results = new StepResults<>(name, type);
         this.work = work;
+    }
+
+    /** @param taken returns the signal that the work has taken, which is recorded with its result */
+    WorkflowStep<T> taking(Supplier<@Nullable ReceivedSignal> taken) {
+        signal = taken;
+        return this;
     }
 
     T runOrReplay(@Nullable Consumer<? super T> undo) {
@@ -59,7 +68,7 @@ public final class WorkflowStep<T extends @Nullable Object> {
         String stored;
         try {
             stored = Scope.call(scope,
-                    () -> steps.step(kind, name, () -> StoredStep.of(undo != null, run()).text(), stepUndo));
+                    () -> steps.step(kind, name, () -> record(undo != null), stepUndo));
         } catch (RejectedException recorded) {
             replayIfOrdered();
             throw recorded;
@@ -82,6 +91,11 @@ public final class WorkflowStep<T extends @Nullable Object> {
             steps.endWith(replay);
             throw replay;
         }
+    }
+
+    private String record(boolean hasUndo) throws Exception {
+        String result = run();
+        return StoredStep.of(hasUndo, signal.get(), result).text();
     }
 
     /** Returns the result as text. */

@@ -50,6 +50,7 @@ public final class StepFence extends InDatabase<StepTable> implements Protocol {
 
     private static CallResult run(StepLog log, DeliveredCall delivery, Callable<?> action) throws Exception {
         List<Row> rows = log.open(StepState.RUNNING);
+        RecordedResults.show(rows);
         StepState state = rows.isEmpty() ? StepState.RUNNING : rows.get(0).state();
         if (state == StepState.RUNNING) {
             new RecordedSteps(log, rows, false, delivery.timeout()).run(action);
