@@ -98,7 +98,7 @@ func (e *endpoint) deliver(ctx context.Context, c call) (answer, error) {
 		// The Trys and requests of a Try belong to the same transaction.
 		g := e.client.newGuest(c.Gid, join.PathOfBranch(c.Branch), c.timeout, "")
 		done, err = e.call(ctx, g.transaction, c)
-		g.finish(ctx, err == nil)
+		g.finish(ctx, err)
 	} else {
 		done, err = e.call(ctx, nil, c)
 	}

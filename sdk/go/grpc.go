@@ -42,7 +42,7 @@ func (c *Client) serveCall(ctx context.Context, method string, handler func(cont
 		return status.Error(codes.InvalidArgument, err.Error())
 	case g != nil:
 		err = errPanicked
-		defer func() { g.finish(ctx, err == nil) }()
+		defer func() { g.finishRequest(ctx, err == nil) }()
 	}
 	err = handler(ctx, g)
 	return err

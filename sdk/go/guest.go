@@ -157,17 +157,26 @@ func (g *guest) respond(ctx context.Context) {
 	}
 }
 
-// finish ends the request. After a failure, the caller may retry it as a new one, so whatever can already be confirmed is cancelled.
-func (g *guest) finish(ctx context.Context, isSuccess bool) {
+// finishRequest ends a request whose error, if any, is known only to its handler.
+func (g *guest) finishRequest(ctx context.Context, isSuccess bool) {
+	var cause error
+	if !isSuccess {
+		cause = fmt.Errorf("request %s to another service has failed after a reservation", g.request.Path)
+	}
+	g.finish(ctx, cause)
+}
+
+// finish ends the request or Try. After an error, the caller may retry it as a new one, so whatever can already be confirmed is cancelled.
+func (g *guest) finish(ctx context.Context, cause error) {
 	failure := g.end()
 	switch {
 	case g.isExpired:
 	case failure != nil:
 		g.cancel(ctx, failure)
-	case isSuccess:
+	case cause == nil:
 		g.respond(ctx)
 	case g.hasUnansweredRequest() || g.hasRecorded(ctx):
-		g.cancel(ctx, fmt.Errorf("request %s to another service has failed after a reservation", g.request.Path))
+		g.cancel(ctx, cause)
 	}
 }
 

@@ -32,7 +32,7 @@ func (c *Client) Middleware(next http.Handler) http.Handler {
 		default:
 			response := &joinedResponse{ResponseWriter: w, ctx: ctx, guest: g}
 			hasReturned := false
-			defer func() { g.finish(ctx, hasReturned && response.status < http.StatusBadRequest) }()
+			defer func() { g.finishRequest(ctx, hasReturned && response.status < http.StatusBadRequest) }()
 			next.ServeHTTP(response, r.WithContext(ctx))
 			hasReturned = true
 		}

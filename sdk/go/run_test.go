@@ -292,4 +292,16 @@ func TestATryCanMakeFurtherReservations(t *testing.T) {
 			equal(t, shop.stock()+", "+supplier.stock(), "3 0 2, 1 0 4")
 		})
 	}
+	t.Run("a retry gets the rejection", func(t *testing.T) {
+		supplier.execute("update stock set free = 5, held = 0, sold = 0")
+		rejecting := shop.branch(on("try", func(ctx context.Context, _ exec) error {
+			return errors.Join(request(ctx), holdfast.Reject("sold-out", "none left"))
+		}))
+		id := unique("order")
+		for range 2 {
+			is(t, caller.client.Run(t.Context(), reserve(nil, rejecting), holdfast.WithID(id)), holdfast.ErrRejected)
+		}
+		caller.finish(id, holdfast.Cancelled)
+		equal(t, supplier.stock(), "5 0 0")
+	})
 }
