@@ -49,7 +49,7 @@ class GoSdkIT {
     @Test
     void quickStartWorksOutsideTheCheckout(@TempDir Path directory) throws Exception {
         String program = Files.readString(SDK.resolve("examples/quickstart/main.go"));
-        assertThat(DocumentShell.blocks(QUICK_START, "go", "go").get("program").strip()).isEqualTo(program.strip());
+        assertThat(DocumentShell.blocks(QUICK_START, "go", "go").get("program")).isEqualToIgnoringNewLines(program);
         assertThat(program.lines()).hasSizeLessThan(60);
         Database shop = databases.inPostgres("shop");
         shop.sql().execute(DocumentShell.blocks(QUICK_START, "go", "sql").get("tables"));

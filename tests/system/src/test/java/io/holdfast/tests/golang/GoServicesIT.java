@@ -4,6 +4,7 @@ import static io.holdfast.tests.golang.MixedShop.KINDS;
 import static io.holdfast.tests.golang.MixedShop.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.holdfast.components.ChildProcess;
 import io.holdfast.components.FreePort;
 import io.holdfast.testkit.OtlpReceiver;
@@ -11,6 +12,7 @@ import io.holdfast.tests.golang.JavaShop.Order;
 import io.holdfast.tests.golang.MixedShop.Outcome;
 import io.holdfast.tests.golang.MixedShop.Response;
 import io.holdfast.tests.process.Cli;
+import io.holdfast.tests.process.DtmWire;
 import io.holdfast.tests.process.Eventually;
 import io.holdfast.tests.process.Place;
 import io.holdfast.tests.process.ServerGroup;
@@ -19,6 +21,8 @@ import java.io.IOException;
 import java.net.ConnectException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -162,8 +166,7 @@ class GoServicesIT {
         Map<String, Set<String>> servicesByTrace = new ConcurrentHashMap<>();
         Map<String, Response> responses = new ConcurrentHashMap<>();
         try (OtlpReceiver collector = new OtlpReceiver(span -> {
-            // The coordinator starts a new, linked trace for a transaction that is more than a minute old.
-            if (span.links().isEmpty() && span.attributes().get("txn.id") instanceof String gid) {
+            if (span.attributes().get("txn.id") instanceof String gid) {
                 tracesByGid.computeIfAbsent(gid, _ -> ConcurrentHashMap.newKeySet()).add(span.traceId());
                 servicesByTrace.computeIfAbsent(span.traceId(), _ -> ConcurrentHashMap.newKeySet()).add(span.service());
             }
@@ -209,8 +212,8 @@ class GoServicesIT {
                 assertThat(shop.goroutines(url).path("leaked").asInt(-1)).isZero();
                 System.out.println("Goroutines: " + shop.goroutines(url));
             }
+            assertOneTraceEach(tracesByGid, group);
         }
-        assertThat(tracesByGid).allSatisfy((_, traces) -> assertThat(traces).hasSize(1));
         // A killed process loses the spans that it has not exported.
         List<Response> traced = responses.values().stream().filter(response -> response.outcome() == Outcome.CONFIRMED
                 && Set.of(response.trace()).equals(tracesByGid.get(response.gid()))
@@ -220,6 +223,21 @@ class GoServicesIT {
                 .collect(Collectors.groupingBy(Response::outcome, Collectors.counting()));
         System.out.println("Outcomes: " + counts + "; confirmed with spans of all four services: " + traced.size());
         assertThat(traced).hasSizeGreaterThan((int) (counts.getOrDefault(Outcome.CONFIRMED, 0L) * 0.8));
+    }
+
+    /** The coordinator starts a new, linked trace for the calls of a transaction that is more than a minute old. */
+    private static void assertOneTraceEach(Map<String, Set<String>> tracesByGid, ServerGroup group) throws Exception {
+        List<String> split = tracesByGid.entrySet().stream().filter(entry -> entry.getValue().size() > 1)
+                .map(Map.Entry::getKey).toList();
+        try (DtmWire wire = new DtmWire(group.get(group.awaitLeader()).url())) {
+            for (String gid : split) {
+                JsonNode transaction = wire.get("../v1/transactions/" + gid).json();
+                assertThat(Duration.between(Instant.parse(transaction.path("createdAt").asText()),
+                        Instant.parse(transaction.path("updatedAt").asText()))).as("%s has several traces", gid)
+                        .isGreaterThan(Duration.ofMinutes(1));
+            }
+        }
+        System.out.println("Traces: " + tracesByGid.size() + " transactions, " + split.size() + " with a late trace");
     }
 
     private static Map<String, String> environment(OtlpReceiver collector, ServerGroup group) {
