@@ -90,6 +90,7 @@ final class RaftMember implements GroupLog.Listener, ReadConfirmations.Member, A
     private final Reconfiguration reconfiguration;
     private final HandOver handOver;
     private final DiskWatch disk = new DiskWatch(PATIENT_LOOKS);
+    private final EarlyElection earlyElection;
     private final long heardMillis;
     private final GroupLog log;
     private final RaftServer server;
@@ -111,6 +112,7 @@ final class RaftMember implements GroupLog.Listener, ReadConfirmations.Member, A
         this.events = events;
         this.installer = installer;
         this.life = life;
+        this.earlyElection = new EarlyElection(this::division, installer::warned);
         this.self = RaftPeerId.valueOf(settings.id());
         this.group = RaftGroupId.valueOf(directory.group().raftId());
         this.submitter = Executors.newSingleThreadExecutor(
@@ -163,7 +165,7 @@ final class RaftMember implements GroupLog.Listener, ReadConfirmations.Member, A
         GrpcConfigKeys.Server.setServicesCustomizer(parameters,
                 (builder, types) -> builder.intercept(new NextAfterSnapshot(log::snapshotIndex))
                         .intercept(new OwnGroupOnly(settings.id(), directory::group, installer::warned))
-                        .intercept(new PeersOnly()));
+                        .intercept(new PeersOnly()).addTransportFilter(earlyElection));
         ObservedGrpc.setWatcher(parameters, new PeerWatcher());
         RaftSettings.PeerTls tls = settings.tls();
         if (tls != null) {
@@ -499,6 +501,7 @@ final class RaftMember implements GroupLog.Listener, ReadConfirmations.Member, A
     @Override
     public void leaderChanged(String leader) {
         installer.leaderChanged(leader);
+        earlyElection.prepare();
     }
 
     @Override

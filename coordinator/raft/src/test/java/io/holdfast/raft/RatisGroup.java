@@ -36,6 +36,7 @@ final class RatisGroup implements LogGroup {
     private final UUID uuid = UUID.randomUUID();
     private final List<RaftSettings.Peer> peers = new ArrayList<>();
     private final ConcurrentLinkedQueue<Integer> needSnapshots = new ConcurrentLinkedQueue<>();
+    private int electionFactor = 1;
 
     /** What one node was told beside its entries. */
     private record Told(AtomicReference<List<RaftSettings.Peer>> members, AtomicInteger notAdded) {}
@@ -76,13 +77,19 @@ final class RatisGroup implements LogGroup {
         }
     }
 
+    /** Multiplies the election timeout of the nodes that start from now on. */
+    void stretchElectionTimeout(int factor) {
+        electionFactor = factor;
+    }
+
     RaftSettings settings(int node) {
         List<RaftSettings.Peer> configured = new ArrayList<>(peers.subList(0, founders));
         if (node >= founders) {
             configured.add(peers.get(node));
         }
         return new RaftSettings(peers.get(node).id(), configured, directory.resolve("node-" + node), uuid,
-                MIN_ELECTION_MILLIS, MAX_ELECTION_MILLIS, SEGMENT_BYTES, MAX_LOG_BYTES, MAX_ENTRY_BYTES);
+                electionFactor * MIN_ELECTION_MILLIS, electionFactor * MAX_ELECTION_MILLIS, SEGMENT_BYTES,
+                MAX_LOG_BYTES, MAX_ENTRY_BYTES);
     }
 
     @Override
