@@ -336,6 +336,11 @@ public final class HttpServer implements AutoCloseable {
         return seataRelay;
     }
 
+    /** Transfers the leadership, if this node leads, without losing a request. */
+    void handOver(RunningEngine running) throws InterruptedException {
+        forward.handOver(running::handOver);
+    }
+
     /**
      * Refuses every new request and waits for the answers to those in progress, at most {@link ServerConfig#drainMillis}. Decisions are
      * refused too: clients retry them after the next start, and deadlines do not advance in between, so that no hold is lost. Health and

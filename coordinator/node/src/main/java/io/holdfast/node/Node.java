@@ -263,7 +263,7 @@ final class Node {
         if (seata != null) {
             seata.deregister();
         }
-        running.handOver();
+        server.handOver(running);
         if (seata != null) {
             seata.drain();
         }

@@ -6,7 +6,7 @@ import io.netty.util.AttributeKey;
 import java.util.concurrent.CompletableFuture;
 
 /** The moment when a request is answered and forgotten. All who wait for it share one future: the framework looks at each of its own often. */
-final class RequestEnd {
+public final class RequestEnd {
 
     private static final AttributeKey<CompletableFuture<RequestLog>> KEY = AttributeKey.valueOf(RequestEnd.class,
             "END");
@@ -14,7 +14,7 @@ final class RequestEnd {
     private RequestEnd() {
     }
 
-    static CompletableFuture<RequestLog> of(ServiceRequestContext context) {
+    public static CompletableFuture<RequestLog> of(ServiceRequestContext context) {
         CompletableFuture<RequestLog> known = context.attr(KEY);
         if (known == null) {
             known = context.log().whenComplete();

@@ -15,6 +15,7 @@ import com.linecorp.armeria.common.HttpStatus;
 import com.linecorp.armeria.common.RequestHeaders;
 import com.linecorp.armeria.common.RequestHeadersBuilder;
 import com.linecorp.armeria.common.stream.StreamMessage;
+import com.linecorp.armeria.common.util.Exceptions;
 import com.linecorp.armeria.server.HttpService;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import io.holdfast.admission.access.Session;
@@ -24,6 +25,7 @@ import io.holdfast.engine.group.GroupId;
 import io.holdfast.ingress.grpc.WorkerService;
 import io.holdfast.ingress.http.InFlightRequests;
 import io.holdfast.ingress.http.RequestBodies;
+import io.holdfast.ingress.http.RequestEnd;
 import io.holdfast.ingress.http.RequestFilter;
 import io.holdfast.ingress.http.RequestMemory;
 import io.holdfast.ingress.rest.SettingsEndpoints;
@@ -57,6 +59,9 @@ public final class ForwardToLeader implements RequestFilter {
     /** Names the node that forwarded a request: the receiver answers it itself and never forwards it again. */
     static final AsciiString FORWARDED_BY = AccessPolicy.FORWARDED_BY;
 
+    /** Marks the refusal of a forwarded request by a node that does not lead. The sender forwards the request again. */
+    private static final AsciiString NOT_LEADER = HttpHeaderNames.of("holdfast-not-leader");
+
     private static final String API = "/api/";
     private static final String GRPC = "/holdfast.";
     private static final String DTM_GRPC = "/" + DtmGrpc.SERVICE_NAME + "/";
@@ -79,6 +84,11 @@ public final class ForwardToLeader implements RequestFilter {
     /** After so long the client may have given up before the second answer arrives. */
     private static final Duration LATEST_REPLAY = Duration.ofSeconds(15);
 
+    /** How long a leader that is about to leave waits for its requests. New requests are held meanwhile. */
+    private static final Duration FINISH_LIMIT = Duration.ofMillis(500);
+    /** How long the former leader may still answer a request that must not be repeated. */
+    private static final long GRACE_MILLIS = 1_000;
+
     /** What the leader can send for one response before the client reads it. */
     private static final int WINDOW_BYTES = 64 << 10;
 
@@ -92,12 +102,41 @@ public final class ForwardToLeader implements RequestFilter {
     private final Set<Exchange> underWay = ConcurrentHashMap.newKeySet();
     private final Set<CompletableFuture<Void>> waiting = ConcurrentHashMap.newKeySet();
     private final AtomicLong replayed = new AtomicLong();
+    private final LeaderRequests local = new LeaderRequests();
     private volatile @Nullable Leadership leadership;
     private volatile String node = "";
     private volatile Supplier<GroupId> group = () -> GroupId.NONE;
 
-    /** A request that was forwarded and is not answered yet. */
-    private record Exchange(Leadership.Place.There to, HttpResponse response) {}
+    /**
+     * A request that was forwarded and is not answered yet.
+     *
+     * @param graceMillis how long it continues when its node no longer leads
+     */
+    private record Exchange(Leadership.Place.There to, HttpResponse response, long graceMillis) {
+
+        void giveUp() {
+            if (graceMillis == 0) {
+                response.abort(new Deposed());
+            } else {
+                CompletableFuture.delayedExecutor(graceMillis, TimeUnit.MILLISECONDS)
+                        .execute(() -> response.abort(new Deposed()));
+            }
+        }
+    }
+
+    /** Transfers the leadership. */
+    public interface Transfer {
+        void run() throws InterruptedException;
+    }
+
+    /** The receiving node has refused the request because it does not lead. */
+    private static final class NotLeader extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+
+        NotLeader() {
+            super("the node is not the leader", null, false, false);
+        }
+    }
 
     /** The request was given up because the receiving node no longer leads. */
     private static final class Deposed extends RuntimeException {
@@ -144,12 +183,25 @@ public final class ForwardToLeader implements RequestFilter {
         giveUpOnChange(watched);
     }
 
+    /** Runs the transfer while this node serves no requests. Those that arrive meanwhile go to the next leader. */
+    public void handOver(Transfer transfer) throws InterruptedException {
+        Leadership watched = leadership;
+        if (watched == null || !(watched.place() instanceof Leadership.Place.Here)) {
+            return;
+        }
+        local.close(FINISH_LIMIT);
+        transfer.run();
+        if (watched.place() instanceof Leadership.Place.Here) {
+            local.open();
+        }
+    }
+
     private void giveUpOnChange(Leadership watched) {
         CompletableFuture<Void> change = watched.change();
         Leadership.Place place = watched.place();
         for (Exchange exchange : underWay) {
             if (!exchange.to.equals(place)) {
-                exchange.response.abort(new Deposed());
+                exchange.giveUp();
             }
         }
         waiting.forEach(each -> each.complete(null));
@@ -166,11 +218,20 @@ public final class ForwardToLeader implements RequestFilter {
                 return noLeader(request.headers(), mistaken);
             }
         }
-        if (watched == null || !isForTheLeader(context.path()) || watched.place() instanceof Leadership.Place.Here) {
+        if (watched == null || !isForTheLeader(context.path())) {
+            return delegate.serve(context, request);
+        }
+        Leadership.Place place = watched.place();
+        if (place instanceof Leadership.Place.Here && enter(context)) {
             return delegate.serve(context, request);
         }
         if (context.path().equals(STREAM)) {
             return stream(watched, context, request);
+        }
+        // Before the request is counted: a node that is stopping would refuse it for that reason instead.
+        if (request.headers().contains(FORWARDED_BY)
+                && (local.isClosed() || place instanceof Leadership.Place.There)) {
+            return notLeader(request.headers());
         }
         // Received as a whole, because it may have to go to a second node.
         return traffic.serve((counted, received) -> HttpResponse.of(bodies.receive(counted, received)
@@ -181,8 +242,30 @@ public final class ForwardToLeader implements RequestFilter {
     @Override
     public boolean tryEnter(Channel connection, RequestHeaders request) {
         Leadership watched = leadership;
-        return watched == null
-                || !request.contains(GroupHeaders.NODE) && watched.place() instanceof Leadership.Place.Here;
+        return (watched == null
+                || !request.contains(GroupHeaders.NODE) && watched.place() instanceof Leadership.Place.Here)
+                && local.enter();
+    }
+
+    @Override
+    public void exit(Channel connection) {
+        local.exit();
+    }
+
+    /** Admits a request to this node as the leader. Streams have no end to wait for, and their clients reconnect. */
+    private boolean enter(ServiceRequestContext context) {
+        if (context.path().equals(STREAM) || isSubscription(context.path())) {
+            return true;
+        }
+        if (!local.enter()) {
+            return false;
+        }
+        var unused = RequestEnd.of(context).thenRun(local::exit);
+        return true;
+    }
+
+    private static boolean isSubscription(String path) {
+        return path.endsWith("/Watch") || path.endsWith("/events");
     }
 
     /**
@@ -200,7 +283,7 @@ public final class ForwardToLeader implements RequestFilter {
         // A connection of its own: when the leader stops reading a stream, it soon stops reading the connection.
         ClientFactory own = connections(trust);
         var unused = context.log().whenComplete().thenCompose(log -> own.closeAsync());
-        HttpResponse response = following(watched, to,
+        HttpResponse response = following(watched, to, 0,
                 client(to.api(), own).execute(request.withHeaders(headers(context, request.headers(), to))));
         // This node may learn of a revocation before the leader.
         Session.of(context).onDenied(context, response::abort);
@@ -211,12 +294,13 @@ public final class ForwardToLeader implements RequestFilter {
     }
 
     /** The response; it fails when its node no longer leads. */
-    private HttpResponse following(Leadership watched, Leadership.Place.There to, HttpResponse response) {
-        Exchange exchange = new Exchange(to, response);
+    private HttpResponse following(Leadership watched, Leadership.Place.There to, long graceMillis,
+            HttpResponse response) {
+        Exchange exchange = new Exchange(to, response, graceMillis);
         underWay.add(exchange);
         var unused = response.whenComplete().handle((nothing, failure) -> underWay.remove(exchange));
         if (!watched.place().equals(to)) {
-            response.abort(new Deposed());
+            exchange.giveUp();
         }
         return response;
     }
@@ -248,7 +332,9 @@ public final class ForwardToLeader implements RequestFilter {
         CompletableFuture<HttpResponse> start() {
             CompletableFuture<Void> change = watched.change();
             return switch (watched.place()) {
-                case Leadership.Place.Here here -> CompletableFuture.completedFuture(answered(here()));
+                case Leadership.Place.Here here -> enter(context)
+                        ? CompletableFuture.completedFuture(answered(here()))
+                        : again(change, RECONNECT_MILLIS, "the leader is transferring its leadership");
                 case Leadership.Place.There there -> CompletableFuture.completedFuture(there(there));
                 case Leadership.Place.Nowhere nowhere -> again(change, waitMillis, "the cluster has no leader");
             };
@@ -280,10 +366,8 @@ public final class ForwardToLeader implements RequestFilter {
         }
 
         private HttpResponse there(Leadership.Place.There to) {
-            String forwardedBy = request.headers().get(FORWARDED_BY);
-            if (forwardedBy != null) {
-                return noLeader(request.headers(),
-                        "node " + forwardedBy + " forwarded the request to this node, but the leader is " + to.node());
+            if (request.headers().contains(FORWARDED_BY)) {
+                return notLeader(request.headers());
             }
             // The leader limits the time, and this node gives up when the receiver no longer leads.
             context.clearRequestTimeout();
@@ -291,12 +375,20 @@ public final class ForwardToLeader implements RequestFilter {
                     .execute(AggregatedHttpRequest.of(headers(context, request.headers(), to), request.content()));
             // A leader that is to be removed hands over the leadership first, and still answers the request.
             if (!context.path().startsWith(MemberEndpoints.PATH)) {
-                response = following(watched, to, response);
+                response = following(watched, to, isRepeatable() ? 0 : GRACE_MILLIS, response);
             }
-            if (context.path().endsWith("/Watch") || context.path().endsWith("/events")) {
+            if (isSubscription(context.path())) {
                 Session.of(context).onDenied(context, response::abort);
             }
-            return answered(response).recover(failure -> failed(to, failure));
+            return answered(response.peekHeaders(headers -> {
+                if (headers.contains(NOT_LEADER)) {
+                    throw new NotLeader();
+                }
+            })).recover(failure -> failed(to, Exceptions.peel(failure)));
+        }
+
+        private boolean isRepeatable() {
+            return RetryableRequests.toSendAgain(request.method(), context.decodedPath());
         }
 
         /** A refusal of the second attempt does not say whether the first one took effect. */
@@ -316,19 +408,18 @@ public final class ForwardToLeader implements RequestFilter {
         }
 
         private HttpResponse failed(Leadership.Place.There to, Throwable failure) {
-            if (!(failure instanceof UnprocessedRequestException)) {
-                if (isReplayed || !RetryableRequests.toSendAgain(request.method(), context.decodedPath())
-                        || System.nanoTime() - arrivedNanos > LATEST_REPLAY.toNanos()) {
+            if (!(failure instanceof UnprocessedRequestException || failure instanceof NotLeader)) {
+                if (isReplayed || !isRepeatable() || System.nanoTime() - arrivedNanos > LATEST_REPLAY.toNanos()) {
                     return unknown("the leader, node " + to.node() + ", did not respond");
                 }
                 isReplayed = true;
                 waitsSinceNanos = System.nanoTime();
                 replayed.incrementAndGet();
             }
-            // The request has not left this node, or is safe to repeat. So it goes to the next leader, or to the same one if only a
+            // The request had no effect, or is safe to repeat. So it goes to the next leader, or to the same one if only a
             // connection was lost.
             CompletableFuture<Void> change = watched.change();
-            String why = "the last known leader, node " + to.node() + ", is unreachable";
+            String why = "the last known leader, node " + to.node() + ", is unreachable or no longer leads";
             return HttpResponse.of(watched.place().equals(to)
                     ? again(change, RECONNECT_MILLIS, why)
                     : again(CompletableFuture.completedFuture(null), 0, why));
@@ -359,6 +450,12 @@ public final class ForwardToLeader implements RequestFilter {
                 .authority(to.api().getRawAuthority());
         GroupHeaders.address(sent, to.node(), group.get());
         return sent.scheme(to.api().getScheme()).set(FORWARDED_BY, node).build();
+    }
+
+    private HttpResponse notLeader(RequestHeaders forwarded) {
+        return noLeader(forwarded, "node " + forwarded.get(FORWARDED_BY) + " forwarded the request to node " + node
+                + ", which is not the leader")
+                .mapHeaders(headers -> headers.toBuilder().set(NOT_LEADER, "true").build());
     }
 
     private static HttpResponse noLeader(RequestHeaders request, String why) {
