@@ -2,6 +2,8 @@ package io.holdfast.fence;
 
 import io.holdfast.fence.internal.state.TransactionSources;
 import java.time.Duration;
+import java.util.HashSet;
+import java.util.Set;
 
 /**
  * Tells {@link Fence#clean} which global transactions are still open. Row age is not sufficient, because a Saga may compensate an action
@@ -29,6 +31,17 @@ public final class OpenTransactions {
          */
         boolean isOpen(String gid) throws Exception;
 
+        /** Returns those of many transactions that are {@linkplain #isOpen open}. Override it to look them up in bulk. */
+        default Set<String> openAmong(Set<String> gids) throws Exception {
+            Set<String> open = new HashSet<>();
+            for (String gid : gids) {
+                if (isOpen(gid)) {
+                    open.add(gid);
+                }
+            }
+            return open;
+        }
+
         /** Whether a transaction is known to have begun at least that long ago. */
         default boolean isOlderThan(String gid, Duration age) throws Exception {
             return false;
@@ -52,6 +65,6 @@ public final class OpenTransactions {
     /** Adds a source. Rows are deleted only if no source reports their transaction as open. */
     public static Registration register(Source source) {
         return TransactionSources.register(
-                new TransactionSources.Source(source::isOpen, source::isOlderThan, source::isYoungerThan))::run;
+                new TransactionSources.Source(source::openAmong, source::isOlderThan, source::isYoungerThan))::run;
     }
 }

@@ -1,7 +1,9 @@
 package io.holdfast.client.internal.link;
 
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -112,6 +114,11 @@ public interface Link extends AutoCloseable {
 
     /** The present state. */
     TransactionStatus find(String gid);
+
+    /** Looks up many transactions with few messages. It may omit any of them, which {@link #find} then has to look up. */
+    default Map<String, Lifecycle> findAll(Collection<String> gids) {
+        return Map.of();
+    }
 
     /** Waits until a condition is met, or for at most {@code atMost}. Returns the state then. */
     TransactionStatus await(String gid, Until until, Duration atMost);

@@ -2,11 +2,15 @@ package io.holdfast.client.internal.participant;
 
 import io.holdfast.api.ErrorCode;
 import io.holdfast.api.internal.TenantNames;
+import io.holdfast.client.internal.link.Lifecycle;
 import io.holdfast.client.internal.link.Link;
 import io.holdfast.client.internal.link.RefusedException;
 import io.holdfast.fence.OpenTransactions;
 import java.time.Duration;
+import java.util.Map;
+import java.util.Set;
 import java.util.function.LongPredicate;
+import java.util.stream.Collectors;
 
 /** Answers the clean-up of fences. The coordinator never deletes an unfinished transaction, so an unknown one has finished. */
 public record CoordinatorTransactions(Link link) implements OpenTransactions.Source {
@@ -31,6 +35,21 @@ public record CoordinatorTransactions(Link link) implements OpenTransactions.Sou
             }
             throw e;
         }
+    }
+
+    @Override
+    public Set<String> openAmong(Set<String> gids) {
+        String tenant = link.identity().tenant(Link.ANSWER_LIMIT);
+        Map<String, Lifecycle> found = link
+                .findAll(gids.stream().filter(gid -> tenant == null || TenantNames.owns(tenant, gid)).toList());
+        return gids.stream().filter(gid -> {
+            Lifecycle lifecycle = found.get(gid);
+            return lifecycle == null ? isOpen(gid) : switch (lifecycle) {
+                case OPEN -> true;
+                case FINISHED -> false;
+                case UNKNOWN -> !link.identity().canSee(gid);
+            };
+        }).collect(Collectors.toSet());
     }
 
     @Override

@@ -16,6 +16,7 @@ import io.holdfast.client.internal.link.BranchRequest;
 import io.holdfast.client.internal.link.Choice;
 import io.holdfast.client.internal.link.Identity;
 import io.holdfast.client.internal.link.Introspection;
+import io.holdfast.client.internal.link.Lifecycle;
 import io.holdfast.client.internal.link.Link;
 import io.holdfast.client.internal.link.NewBranch;
 import io.holdfast.client.internal.link.NewSignal;
@@ -63,6 +64,7 @@ import java.net.ConnectException;
 import java.net.NoRouteToHostException;
 import java.net.UnknownHostException;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
@@ -624,6 +626,12 @@ public final class RemoteLink implements Link {
     @Override
     public TransactionStatus find(String gid) {
         return summary(ask(ANSWER_LIMIT, stub -> stub.get(GetRequest.newBuilder().setGid(gid).build())).getSummary());
+    }
+
+    @Override
+    public Map<String, Lifecycle> findAll(Collection<String> gids) {
+        RequestStream stream = stream();
+        return stream == null ? Map.of() : BulkLookup.on(stream, List.copyOf(gids));
     }
 
     private static TransactionStatus summary(TransactionSummary summary) {

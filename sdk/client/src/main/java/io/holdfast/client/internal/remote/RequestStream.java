@@ -13,6 +13,8 @@ import io.holdfast.rpc.v1.ServerFrame;
 import io.holdfast.rpc.v1.StreamReply;
 import io.holdfast.rpc.v1.StreamRequest;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
@@ -55,6 +57,15 @@ final class RequestStream {
 
         Response(long deadlineNanos) {
             this.deadlineNanos = deadlineNanos;
+        }
+
+        @Nullable
+        StreamReply await() throws InterruptedException {
+            try {
+                return get();
+            } catch (ExecutionException e) {
+                return null;
+            }
         }
 
         void armIfDueSoon() {
@@ -101,26 +112,57 @@ final class RequestStream {
     @Nullable
     StreamReply ask(StreamRequest.Builder request, Duration limit) throws InterruptedException {
         long id = ids.incrementAndGet();
-        Response answer = new Response(System.nanoTime() + limit.toNanos());
-        answer.armIfDueSoon();
-        waiting.put(id, answer);
         try {
-            if (hasEnded()) {
-                return null;
-            }
-            unsent.add(request.setRequestId(id).build());
+            Response response = enqueue(request.setRequestId(id), limit);
             send();
-            return answer.get();
-        } catch (ExecutionException e) {
-            return null;
+            return response.await();
         } finally {
             waiting.remove(id);
         }
     }
 
+    /** Sends several requests in as few frames as possible. Returns the replies by position, with null where {@link #ask} returns it. */
+    List<@Nullable StreamReply> askAll(List<StreamRequest.Builder> requests, Duration limit)
+            throws InterruptedException {
+        long firstId = ids.getAndAdd(requests.size()) + 1;
+        List<Response> responses = new ArrayList<>();
+        try {
+            for (StreamRequest.Builder request : requests) {
+                responses.add(enqueue(request.setRequestId(firstId + responses.size()), limit));
+            }
+            send();
+            List<@Nullable StreamReply> replies = new ArrayList<>();
+            for (Response response : responses) {
+                replies.add(response.await());
+            }
+            return replies;
+        } finally {
+            for (int i = 0; i < requests.size(); i++) {
+                waiting.remove(firstId + i);
+            }
+        }
+    }
+
+    private Response enqueue(StreamRequest.Builder request, Duration limit) {
+        Response response = new Response(System.nanoTime() + limit.toNanos());
+        response.armIfDueSoon();
+        waiting.put(request.getRequestId(), response);
+        Throwable failure = end;
+        if (failure == null) {
+            unsent.add(request.build());
+        } else {
+            response.completeExceptionally(failure);
+        }
+        return response;
+    }
+
     private void send() {
         while (!unsent.isEmpty() && isSending.compareAndSet(false, true)) {
             try {
+                if (waiting.size() > 1) {
+                    // On busy processors, other callers run first and join the frame. On idle ones, this returns at once.
+                    Thread.yield();
+                }
                 answers.to().onNext(nextFrame());
             } catch (IllegalStateException e) {
                 // The stream has ended; the observer gets the reason.

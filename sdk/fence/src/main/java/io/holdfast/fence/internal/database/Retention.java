@@ -5,10 +5,10 @@ import io.holdfast.fence.internal.table.OwnTable;
 import io.holdfast.fence.internal.table.OwnTable.Expired;
 import io.holdfast.fence.internal.transaction.TransactionRunner;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /** One batch of {@code Fence.clean}. It holds no connection while it queries the coordinator. For one thread. */
 public final class Retention {
@@ -23,7 +23,8 @@ public final class Retention {
     private final OwnTable table;
     private final TransactionRunner transactions;
     private final Duration keep;
-    private final Map<String, Boolean> openByGid = new HashMap<>();
+    private final Set<String> lookedUp = new HashSet<>();
+    private final Set<String> open = new HashSet<>();
 
     Retention(OwnTable table, TransactionRunner transactions, Duration keep) {
         this.table = table;
@@ -40,7 +41,6 @@ public final class Retention {
             return 0;
         }
         List<Expired> batch = deletable();
-        batch.sort(Expired.BY_KEY);
         return batch.isEmpty() ? 0 : transactions.run(TIMEOUT, connection -> table.delete(connection, batch));
     }
 
@@ -49,24 +49,21 @@ public final class Retention {
         for (int limit = BATCH_SIZE;; limit *= 2) {
             int rows = limit;
             List<Expired> expired = transactions.run(TIMEOUT, connection -> table.expired(connection, keep, rows));
-            List<Expired> batch = new ArrayList<>();
-            for (Expired branch : expired) {
-                if (batch.size() < BATCH_SIZE && !isOpen(branch.gid())) {
-                    batch.add(branch);
-                }
-            }
+            lookUp(expired);
+            List<Expired> batch = expired.stream().filter(branch -> !open.contains(branch.gid())).limit(BATCH_SIZE)
+                    .sorted(Expired.BY_KEY).toList();
             if (batch.size() == BATCH_SIZE || expired.size() < limit || limit >= MAX_ROWS) {
                 return batch;
             }
         }
     }
 
-    private boolean isOpen(String gid) throws Exception {
-        Boolean isOpen = openByGid.get(gid);
-        if (isOpen == null) {
-            isOpen = TransactionSources.mayBeOpen(gid);
-            openByGid.put(gid, isOpen);
+    private void lookUp(List<Expired> branches) throws Exception {
+        Set<String> gids = branches.stream().map(Expired::gid).filter(gid -> !lookedUp.contains(gid))
+                .collect(Collectors.toUnmodifiableSet());
+        if (!gids.isEmpty()) {
+            open.addAll(TransactionSources.openAmong(gids));
+            lookedUp.addAll(gids);
         }
-        return isOpen;
     }
 }

@@ -1,8 +1,10 @@
 package io.holdfast.fence.internal.state;
 
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** The sources registered with {@code OpenTransactions}. Thread-safe. */
@@ -19,10 +21,10 @@ public final class TransactionSources {
     }
 
     public interface OpenQuery {
-        boolean test(String gid) throws Exception;
+        Set<String> among(Set<String> gids) throws Exception;
     }
 
-    public record Source(OpenQuery isOpen, AgeQuery isOlderThan, AgeQuery isYoungerThan) {}
+    public record Source(OpenQuery open, AgeQuery isOlderThan, AgeQuery isYoungerThan) {}
 
     /** Returns the action that removes the source. */
     public static Runnable register(Source source) {
@@ -54,14 +56,13 @@ public final class TransactionSources {
         return !SOURCES.isEmpty();
     }
 
-    /** Without a source, any transaction may be open. */
-    public static boolean mayBeOpen(String gid) throws Exception {
+    /** Returns the transactions that may be open. Without a source, those are all. */
+    public static Set<String> openAmong(Set<String> gids) throws Exception {
         List<Source> sources = List.copyOf(SOURCES.values());
+        Set<String> open = new HashSet<>();
         for (Source source : sources) {
-            if (source.isOpen().test(gid)) {
-                return true;
-            }
+            open.addAll(source.open().among(gids));
         }
-        return sources.isEmpty();
+        return sources.isEmpty() ? gids : open;
     }
 }
