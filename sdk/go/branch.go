@@ -104,23 +104,27 @@ func (b Branch[T, R]) ServeUnfenced(client *Client, participant UnfencedParticip
 
 func tccOperations[Tx, T, R any](name string, view txView[Tx], participant Participant[Tx, T, R]) operations {
 	return operations{
-		fence.Try: func(ctx context.Context, tx any, body []byte) ([]byte, error) {
-			payload, err := decode[T]("the payload of "+name, body)
-			if err != nil {
-				return nil, err
-			}
-			result, err := participant.Try(ctx, view(ctx, tx), payload)
-			if err != nil && !isDoneBefore(err) {
-				return nil, err
-			}
-			encoded, encodeErr := encode("the result of "+name, result, maxResultBytes)
-			if encodeErr != nil {
-				return nil, encodeErr
-			}
-			return encoded, err
-		},
+		fence.Try:     tryOperation(name, view, participant.Try),
 		fence.Confirm: withoutResult(name, view, participant.Confirm),
 		fence.Cancel:  withoutResult(name, view, participant.Cancel),
+	}
+}
+
+func tryOperation[Tx, T, R any](name string, view txView[Tx], method func(context.Context, Tx, T) (R, error)) operation {
+	return func(ctx context.Context, tx any, body []byte) ([]byte, error) {
+		payload, err := decode[T]("the payload of "+name, body)
+		if err != nil {
+			return nil, err
+		}
+		result, err := method(ctx, view(ctx, tx), payload)
+		if err != nil && !isDoneBefore(err) {
+			return nil, err
+		}
+		encoded, encodeErr := encode("the result of "+name, result, maxResultBytes)
+		if encodeErr != nil {
+			return nil, encodeErr
+		}
+		return encoded, err
 	}
 }
 

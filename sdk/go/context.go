@@ -46,7 +46,7 @@ func ID(ctx context.Context) string {
 }
 
 // Key returns 32 hexadecimal digits that are the same in every call of an operation's branch, and differ between branches. Use them
-// as the idempotency key for another system. It returns an empty string outside an operation.
+// as the idempotency key for another system. It returns an empty string outside an operation, and in one that takes a batch.
 func Key(ctx context.Context) string {
 	if s := scopeOf(ctx); s.branchID != "" {
 		return join.Hash(s.id, s.branchID)

@@ -135,6 +135,20 @@ func (d *database) enter(ctx context.Context, isolation sql.IsolationLevel, key 
 	}
 }
 
+// enterBatch is enter for several calls. It makes one attempt, because they can be delivered singly.
+func (d *database) enterBatch(ctx context.Context, keys []fence.Key, operation fence.Operation) (*unit, error) {
+	tx, session, err := d.begin(ctx, d.table.Isolation)
+	if err != nil {
+		return nil, err
+	}
+	u := &unit{&unitState{db: d, tx: tx, session: session}, new(sync.Mutex)}
+	if u.entry, err = d.table.EnterBatch(ctx, session, keys, operation); err != nil {
+		u.rollBack(ctx, err)
+		return nil, err
+	}
+	return u, nil
+}
+
 // pass takes a call through the fence in a transaction of its own. It runs the work only after fence.Ran.
 func (d *database) pass(ctx context.Context, key fence.Key, operation fence.Operation, work func(*unit) error) (fence.Result, error) {
 	u, result, err := d.enter(ctx, sql.LevelDefault, key, operation)

@@ -28,6 +28,7 @@ type endpoint struct {
 	// db is nil if the participant has no fence.
 	db         *database
 	operations operations
+	batchers   map[fence.Operation]*batcher
 }
 
 // A call is one delivery of an operation.
@@ -37,6 +38,8 @@ type call struct {
 	payload   []byte
 	timeout   time.Duration
 	isMessage bool
+	// leaseEnd is the time before which the call must begin. It is zero unless the call has come over a stream.
+	leaseEnd time.Time
 }
 
 // An answer is the success of a call.
@@ -49,7 +52,15 @@ type answer struct {
 var errCancelledFirst = errors.New("the branch was cancelled before this call")
 
 func (c *Client) serve(name string, db *database, participant any, operations operations) *endpoint {
-	e := &endpoint{client: c, name: name, db: db, operations: operations}
+	return c.serveBatches(name, db, participant, operations, nil)
+}
+
+func (c *Client) serveBatches(name string, db *database, participant any, operations operations, batched batchOperations) *endpoint {
+	e := &endpoint{client: c, name: name, db: db, operations: operations, batchers: map[fence.Operation]*batcher{}}
+	sizes := map[fence.Operation]int32{}
+	for operation, method := range batched {
+		operations[operation], e.batchers[operation], sizes[operation] = method.singly, newBatcher(e, operation, method), batchSize
+	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.endpoints[name] != nil {
@@ -61,7 +72,10 @@ func (c *Client) serve(name string, db *database, participant any, operations op
 		w = db.worker
 	}
 	implementation := fmt.Sprintf("%.256s", fmt.Sprintf("%T", participant))
-	w.Offer(&rpc.OfferedBranch{Name: name, Fence: e.fenceID(), Implementation: implementation})
+	w.Offer(&rpc.OfferedBranch{
+		Name: name, Fence: e.fenceID(), Implementation: implementation,
+		ConfirmBatch: sizes[fence.Confirm], CancelBatch: sizes[fence.Cancel], ActionBatch: sizes[fence.Action],
+	})
 	return e
 }
 
@@ -94,18 +108,23 @@ func (e *endpoint) deliver(ctx context.Context, c call) (answer, error) {
 	}
 	var done answer
 	var err error
-	if c.operation == fence.Try {
+	switch batcher := e.batchers[c.operation]; {
+	case c.operation == fence.Try:
 		// The Trys and requests of a Try belong to the same transaction.
 		g := e.client.newGuest(c.Gid, join.PathOfBranch(c.Branch), c.timeout, "")
 		done, err = e.call(ctx, g.transaction, c)
 		g.finish(ctx, err)
-	} else {
+	// The context of an HTTP request may have values that the other calls of a batch must not see.
+	case batcher != nil && !c.leaseEnd.IsZero():
+		done, err = batcher.deliver(ctx, c)
+	default:
 		done, err = e.call(ctx, nil, c)
 	}
 	if rejection, ok := errors.AsType[*RejectedError](err); ok && !c.operation.IsFirstPhase() {
 		err = fmt.Errorf("%v cannot reject: %s", c.operation, rejection.Error())
 	}
-	if _, isOngoing := errors.AsType[*ongoingError](err); err != nil && !isOngoing && !errors.Is(err, ErrRejected) && !errors.Is(err, errCancelledFirst) {
+	if _, isOngoing := errors.AsType[*ongoingError](err); err != nil && !isOngoing && !errors.Is(err, ErrRejected) && !errors.Is(err, errCancelledFirst) &&
+		!errors.Is(err, errLeaseEnded) {
 		e.client.config.Logger.LogAttrs(ctx, slog.LevelWarn, "Participant call failed", slog.String("gid", c.Gid),
 			slog.String("branch", c.Branch), slog.String("operation", c.operation.String()), slog.Any("error", err))
 	}

@@ -11,6 +11,7 @@ import (
 
 	"holdfast.io/holdfast/internal/fence"
 	"holdfast.io/holdfast/internal/rpc"
+	"holdfast.io/holdfast/internal/worker"
 )
 
 var wireOperations = map[rpc.Operation]fence.Operation{
@@ -30,14 +31,14 @@ type receiver struct {
 	db *database
 }
 
-func (r receiver) handle(ctx context.Context, wire *rpc.WorkerCall) *rpc.WorkerResult {
+func (r receiver) handle(ctx context.Context, wire *rpc.WorkerCall, leaseEnd time.Time) *rpc.WorkerResult {
 	headers := propagation.MapCarrier{traceparentHeader: wire.GetTraceparent()}
 	for _, header := range wire.GetHeaders() {
 		headers[strings.ToLower(header.GetName())] = header.GetValue()
 	}
 	c := call{
 		Key: fence.Key{Gid: wire.GetGid(), Branch: wire.GetBranchId()}, operation: wireOperations[wire.GetOperation()], payload: wire.GetBody(),
-		timeout: time.Duration(wire.GetTimeoutMillis()) * time.Millisecond, isMessage: headers["holdfast-kind"] == "message",
+		timeout: time.Duration(wire.GetTimeoutMillis()) * time.Millisecond, isMessage: headers["holdfast-kind"] == "message", leaseEnd: leaseEnd,
 	}
 	done, err := r.dispatch(continueTrace(ctx, headers), wire.GetUrl(), c)
 	switch {
@@ -66,6 +67,9 @@ func (r receiver) dispatch(ctx context.Context, address string, c call) (answer,
 func workerResult(done answer, err error) *rpc.WorkerResult {
 	if err == nil {
 		return &rpc.WorkerResult{Result: &rpc.WorkerResult_Success{Success: &rpc.WorkerSuccess{AlreadyDone: done.wasDone, Result: done.result}}}
+	}
+	if errors.Is(err, errLeaseEnded) {
+		return worker.HandedBack()
 	}
 	if ongoing, ok := errors.AsType[*ongoingError](err); ok {
 		return &rpc.WorkerResult{Result: &rpc.WorkerResult_Ongoing{Ongoing: &rpc.WorkerDetail{AskAgainMillis: max(0, ongoing.delay.Milliseconds())}}}

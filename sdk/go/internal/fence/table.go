@@ -41,6 +41,8 @@ func MarkerOf(gid string) Key {
 type Entry struct {
 	Result Result
 	key    Key
+	// batch replaces the key after EnterBatch.
+	batch []Key
 	// final is the state that Complete has to write, if any.
 	final state
 }
@@ -125,7 +127,15 @@ func (t *Table) Complete(ctx context.Context, s Session, entry Entry) error {
 	if entry.final == noRow {
 		return nil
 	}
-	changed, err := t.change(ctx, s, entry.key, running, entry.final)
+	var changed bool
+	var err error
+	if entry.batch == nil {
+		changed, err = t.change(ctx, s, entry.key, running, entry.final)
+	} else {
+		var written []Key
+		written, err = t.writeAll(ctx, s, entry.batch, running, entry.final)
+		changed = len(written) == len(entry.batch)
+	}
 	if err == nil && !changed {
 		return ErrRolledBack
 	}
@@ -151,13 +161,17 @@ func (t *Table) stored(key Key) Key {
 
 // Expired returns keys of finished branches that were last changed before a time, oldest first within each state.
 func (t *Table) Expired(ctx context.Context, s Session, before time.Time, offset, limit int) ([]Key, error) {
+	return queryKeys(ctx, s, t.expiredSQL, before.UnixMilli(), limit, offset)
+}
+
+func queryKeys(ctx context.Context, s Session, query string, args ...any) ([]Key, error) {
 	var keys []Key
 	err := s.Query(ctx, func(row Row) error {
 		var key Key
 		err := row.Scan(&key.Gid, &key.Branch)
 		keys = append(keys, Key{strings.ReplaceAll(key.Gid, "\x01", " "), strings.ReplaceAll(key.Branch, "\x01", " ")})
 		return err
-	}, t.expiredSQL, before.UnixMilli(), limit, offset)
+	}, query, args...)
 	return keys, err
 }
 

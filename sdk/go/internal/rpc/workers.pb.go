@@ -266,7 +266,11 @@ type OfferedBranch struct {
 	Implementation string `protobuf:"bytes,3,opt,name=implementation,proto3" json:"implementation,omitempty"`
 	// How many Confirms of this branch the service runs in one database transaction. If it exceeds 1, the node may send up
 	// to twice as many, at most 256, that do not count against WorkerHello.slots. The service queues them.
-	ConfirmBatch  int32 `protobuf:"varint,4,opt,name=confirm_batch,json=confirmBatch,proto3" json:"confirm_batch,omitempty"`
+	ConfirmBatch int32 `protobuf:"varint,4,opt,name=confirm_batch,json=confirmBatch,proto3" json:"confirm_batch,omitempty"`
+	// The same for Cancels.
+	CancelBatch int32 `protobuf:"varint,5,opt,name=cancel_batch,json=cancelBatch,proto3" json:"cancel_batch,omitempty"`
+	// The same for actions.
+	ActionBatch   int32 `protobuf:"varint,6,opt,name=action_batch,json=actionBatch,proto3" json:"action_batch,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -325,6 +329,20 @@ func (x *OfferedBranch) GetImplementation() string {
 func (x *OfferedBranch) GetConfirmBatch() int32 {
 	if x != nil {
 		return x.ConfirmBatch
+	}
+	return 0
+}
+
+func (x *OfferedBranch) GetCancelBatch() int32 {
+	if x != nil {
+		return x.CancelBatch
+	}
+	return 0
+}
+
+func (x *OfferedBranch) GetActionBatch() int32 {
+	if x != nil {
+		return x.ActionBatch
 	}
 	return 0
 }
@@ -1547,12 +1565,14 @@ const file_holdfast_v1_workers_proto_rawDesc = "" +
 	"\x05slots\x18\x02 \x01(\x05R\x05slots\x126\n" +
 	"\bbranches\x18\x03 \x03(\v2\x1a.holdfast.v1.OfferedBranchR\bbranches\x12\x18\n" +
 	"\aservice\x18\x04 \x01(\tR\aservice\x12%\n" +
-	"\x0eclient_version\x18\x05 \x01(\tR\rclientVersion\"\x86\x01\n" +
+	"\x0eclient_version\x18\x05 \x01(\tR\rclientVersion\"\xcc\x01\n" +
 	"\rOfferedBranch\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x14\n" +
 	"\x05fence\x18\x02 \x01(\tR\x05fence\x12&\n" +
 	"\x0eimplementation\x18\x03 \x01(\tR\x0eimplementation\x12#\n" +
-	"\rconfirm_batch\x18\x04 \x01(\x05R\fconfirmBatch\"?\n" +
+	"\rconfirm_batch\x18\x04 \x01(\x05R\fconfirmBatch\x12!\n" +
+	"\fcancel_batch\x18\x05 \x01(\x05R\vcancelBatch\x12!\n" +
+	"\faction_batch\x18\x06 \x01(\x05R\vactionBatch\"?\n" +
 	"\n" +
 	"WorkerPing\x12\x16\n" +
 	"\x06number\x18\x01 \x01(\x04R\x06number\x12\x19\n" +

@@ -92,9 +92,10 @@ func (s *session) receive(stream rpc.Workers_WorkClient) error {
 		}
 		for _, call := range frame.GetCalls() {
 			if s.leaving.Load() || now >= leaseEnd {
-				s.respond(call, &rpc.WorkerResult{Result: &rpc.WorkerResult_HandedBack{HandedBack: &rpc.WorkerHandedBack{}}})
+				s.respond(call, HandedBack())
 			} else {
-				s.worker.calls.Go(func() { s.respond(call, s.worker.config.Handler(s.worker.ctx, call)) })
+				until := s.origin.Add(leaseEnd)
+				s.worker.calls.Go(func() { s.respond(call, s.worker.config.Handler(s.worker.ctx, call, until)) })
 			}
 		}
 	}

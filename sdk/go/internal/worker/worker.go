@@ -19,8 +19,13 @@ const (
 	lastRetry  = time.Second
 )
 
-// A Handler performs one call. It must not panic.
-type Handler func(context.Context, *rpc.WorkerCall) *rpc.WorkerResult
+// A Handler performs one call. It must not panic. If it cannot begin before leaseEnd, it returns HandedBack.
+type Handler func(ctx context.Context, call *rpc.WorkerCall, leaseEnd time.Time) *rpc.WorkerResult
+
+// HandedBack is the result of a call that has not begun, so that another instance may receive it.
+func HandedBack() *rpc.WorkerResult {
+	return &rpc.WorkerResult{Result: &rpc.WorkerResult_HandedBack{HandedBack: &rpc.WorkerHandedBack{}}}
+}
 
 // Config describes an instance of a service.
 type Config struct {

@@ -22,4 +22,10 @@ import java.lang.annotation.Target;
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.METHOD)
 public @interface Action {
+
+    /**
+     * Lets concurrent calls share one invocation and one database transaction. The method has a single {@code List} parameter, and
+     * receives the elements of all those calls. If it fails or rejects, each call is delivered again with only its own elements.
+     */
+    boolean batch() default false;
 }

@@ -8,7 +8,8 @@ import java.lang.annotation.Target;
 
 /**
  * Marks the method that commits a reservation. It receives the result of {@link Try}, or its arguments if the Try returns {@code void}.
- * The coordinator retries it until it succeeds.
+ * The coordinator retries it until it succeeds. If it takes a {@code List} of these values, concurrent Confirms share one invocation and one
+ * database transaction.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

@@ -351,6 +351,19 @@ class ConnectedServicesTest {
     }
 
     @Test
+    void batchedCancelsAndActionsNeedNoSlot() throws Exception {
+        ScriptedStream wallet = new ScriptedStream(channel, pings,
+                WorkerHello.newBuilder().setClientVersion("test").setName("wallet").setSlots(1).addBranches(
+                        OfferedBranch.newBuilder().setName("stock").setFence("a").setCancelBatch(2).setActionBatch(2)));
+        for (Operation operation : List.of(Operation.ACTION, Operation.CANCEL)) {
+            for (int i = 0; i < 4; i++) {
+                var unused = deliver(operation, "branch:stock@a");
+                assertThat(WireCalls.call(wallet.next()).operation()).isEqualTo(operation);
+            }
+        }
+    }
+
+    @Test
     void oneSlotIsReservedForPhaseTwo() throws Exception {
         Instance wallet = new Instance("wallet", "a", 2);
         var unused = deliver(Operation.ACTION, "branch:stock@a");

@@ -24,7 +24,7 @@ class OrderService {
     @Transactional
     public PurchaseOrder place(Cart cart) {
         PurchaseOrder order = orders.save(new PurchaseOrder(cart));
-        cart.getItems().forEach(stock::reserve);
+        cart.getItems().forEach((sku, quantity) -> stock.reserve(new Stock.Line(sku, quantity)));
         payments.authorize(order.getId(), cart.getCustomer(), order.getTotalCents());
         return order;
     }

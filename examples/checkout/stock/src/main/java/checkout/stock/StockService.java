@@ -2,6 +2,10 @@ package checkout.stock;
 
 import checkout.contracts.Stock;
 import io.holdfast.api.RejectedException;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.ObjIntConsumer;
 import org.springframework.stereotype.Service;
 import org.springframework.transaction.annotation.Transactional;
 
@@ -17,19 +21,26 @@ class StockService implements Stock {
     }
 
     @Override
-    public void reserve(String sku, int quantity) {
-        items.findLockedBySku(sku)
-                .orElseThrow(() -> new RejectedException("unknown-product", "No stock record for " + sku))
-                .reserve(quantity);
+    public void reserve(Line line) {
+        items.findLockedBySku(line.sku())
+                .orElseThrow(() -> new RejectedException("unknown-product", "No stock record for " + line.sku()))
+                .reserve(line.quantity());
     }
 
     @Override
-    public void sell(String sku, int quantity) {
-        items.findLockedBySku(sku).orElseThrow().sell(quantity);
+    public void sell(List<Line> lines) {
+        forEachItem(lines, StockItem::sell);
     }
 
     @Override
-    public void release(String sku, int quantity) {
-        items.findLockedBySku(sku).orElseThrow().release(quantity);
+    public void release(List<Line> lines) {
+        forEachItem(lines, StockItem::release);
+    }
+
+    /** Locks each item once, in the order of the SKUs, so that concurrent batches cannot deadlock. */
+    private void forEachItem(List<Line> lines, ObjIntConsumer<StockItem> change) {
+        SortedMap<String, Integer> quantities = new TreeMap<>();
+        lines.forEach(line -> quantities.merge(line.sku(), line.quantity(), Integer::sum));
+        quantities.forEach((sku, quantity) -> change.accept(items.findLockedBySku(sku).orElseThrow(), quantity));
     }
 }

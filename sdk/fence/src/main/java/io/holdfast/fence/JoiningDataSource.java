@@ -1,6 +1,5 @@
 package io.holdfast.fence;
 
-import io.holdfast.fence.internal.connection.BatchTransaction;
 import io.holdfast.fence.internal.connection.BoundTransaction;
 import io.holdfast.fence.internal.connection.JoinedConnection;
 import java.sql.Connection;
@@ -26,7 +25,6 @@ final class JoiningDataSource extends WrappingDataSource {
         if (transaction != null) {
             return JoinedConnection.of(transaction);
         }
-        BatchTransaction.beforeOtherConnection();
         return target.getConnection();
     }
 
@@ -36,7 +34,6 @@ final class JoiningDataSource extends WrappingDataSource {
             throw new SQLException("a connection of another user cannot join the transaction of a branch;"
                     + " allowed: getConnection()");
         }
-        BatchTransaction.beforeOtherConnection();
         return target.getConnection(username, password);
     }
 }

@@ -103,10 +103,11 @@ final class ServiceInstance {
 
     /** How many more calls of this operation it accepts. */
     int free(String branchName, Operation operation) {
+        int inBatch = session.freeInBatch(branchName, operation);
         if (!isPhaseOne(operation)) {
-            return session.free() + (operation == Operation.CONFIRM ? session.freeInBatch(branchName) : 0);
+            return inBatch + session.free();
         }
-        return phaseTwoWaits ? 0 : Math.min(session.free(), phaseOneSlots - phaseOneCalls.get());
+        return phaseTwoWaits ? 0 : inBatch + Math.max(0, Math.min(session.free(), phaseOneSlots - phaseOneCalls.get()));
     }
 
     /** While a phase-2 call waits for this instance, no Try or action gets a slot. */
@@ -120,7 +121,7 @@ final class ServiceInstance {
      * @param isRepeatable whether the call counts as handed back if the stream ends without a response
      */
     boolean send(String branchName, Call call, boolean isRepeatable, CallListener listener) {
-        if (call.operation() == Operation.CONFIRM && session.giveToBatch(branchName, call, listener)) {
+        if (session.giveToBatch(branchName, call, listener)) {
             return true;
         }
         boolean isPhaseOne = isPhaseOne(call.operation());

@@ -1,5 +1,6 @@
 package io.holdfast.delivery.stream;
 
+import io.holdfast.api.Operation;
 import io.holdfast.api.internal.BranchAddress;
 import io.holdfast.rpc.v1.OfferedBranch;
 import io.holdfast.rpc.v1.WorkerHello;
@@ -13,16 +14,19 @@ import java.util.Set;
  *
  * @param branches each with its fence and without, for callers that know the fence and for others; empty for a worker
  * @param implementations identifies the code of each branch; empty where the service has not named it
- * @param confirmBatches the batch size of each branch that confirms in batches
+ * @param batchSizes of the operations that run in batches
  */
 public record Hello(String name, int slots, String clientVersion, Set<BranchAddress> branches,
-        Map<String, String> implementations, Map<String, Integer> confirmBatches) {
+        Map<String, String> implementations, Map<BranchOperation, Integer> batchSizes) {
+
+    /** One operation of the branch with this name. */
+    public record BranchOperation(String branch, Operation operation) {}
 
     static final Hello NONE = new Hello("", 0, "", Set.of(), Map.of(), Map.of());
 
     private static final int MAX_SLOTS = 4_096;
-    /** Bounds the Confirms that one branch may receive beyond the slots. */
-    private static final int MAX_CONFIRM_BATCH = 128;
+    /** Bounds the calls that one operation may receive beyond the slots. */
+    private static final int MAX_BATCH = 128;
     private static final int MAX_IMPLEMENTATION_CHARS = 256;
     private static final int MAX_NAME_CHARS = 64;
 
@@ -35,7 +39,7 @@ public record Hello(String name, int slots, String clientVersion, Set<BranchAddr
                 "a worker must have 1 to " + MAX_SLOTS + " slots, not " + frame.getSlots());
         Set<BranchAddress> branches = new HashSet<>();
         Map<String, String> implementations = new HashMap<>();
-        Map<String, Integer> confirmBatches = new HashMap<>();
+        Map<BranchOperation, Integer> batchSizes = new HashMap<>();
         for (OfferedBranch branch : frame.getBranchesList()) {
             branches.add(address(branch.getName(), branch.getFence()));
             branches.add(address(branch.getName(), ""));
@@ -43,16 +47,20 @@ public record Hello(String name, int slots, String clientVersion, Set<BranchAddr
                     "the implementation name of a branch is too long; allowed: " + MAX_IMPLEMENTATION_CHARS
                             + " characters");
             implementations.putIfAbsent(branch.getName(), branch.getImplementation());
-            if (branch.getConfirmBatch() > 1) {
-                confirmBatches.putIfAbsent(branch.getName(), Math.min(branch.getConfirmBatch(), MAX_CONFIRM_BATCH));
-            }
+            Map.of(Operation.CONFIRM, branch.getConfirmBatch(), Operation.CANCEL, branch.getCancelBatch(),
+                    Operation.ACTION, branch.getActionBatch()).forEach((operation, size) -> {
+                        if (size > 1) {
+                            batchSizes.putIfAbsent(new BranchOperation(branch.getName(), operation),
+                                    Math.min(size, MAX_BATCH));
+                        }
+                    });
         }
         // Such a worker takes any status 200 for a commit, and such a service mixes up the nested transactions of tenants.
         String version = frame.getClientVersion();
         require(!version.isEmpty(), name + " reports no client version, so its Holdfast release is too old for this"
                 + " server: upgrade its client library or worker. A custom client must set client_version");
         return new Hello(name, frame.getSlots(), version.substring(0, Math.min(version.length(), MAX_NAME_CHARS)),
-                Set.copyOf(branches), Map.copyOf(implementations), Map.copyOf(confirmBatches));
+                Set.copyOf(branches), Map.copyOf(implementations), Map.copyOf(batchSizes));
     }
 
     /** Whether it implements branches. Otherwise it is a worker, which makes calls to URLs. */

@@ -3,6 +3,7 @@ package io.holdfast.delivery.stream;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.holdfast.api.Operation;
 import io.holdfast.auth.Principal;
 import io.holdfast.engine.Participants.Call;
 import io.holdfast.engine.Participants.Result;
@@ -61,8 +62,8 @@ public final class WorkerSession implements StreamObserver<WorkerFrame> {
     /** 0 until the welcome has been sent, so that no call precedes it. */
     private volatile int slots;
     private volatile double cpuLoad = -1;
-    /** By branch: the places for Confirms that the service queues for a batch. They need no slot. */
-    private volatile Map<String, Semaphore> batchPlaces = Map.of();
+    /** The places for calls that the service queues for a batch. They need no slot. */
+    private volatile Map<Hello.BranchOperation, Semaphore> batchPlaces = Map.of();
     private volatile long heardNanos = System.nanoTime();
     private volatile boolean leaving;
     private volatile boolean over;
@@ -133,19 +134,19 @@ public final class WorkerSession implements StreamObserver<WorkerFrame> {
         enqueue(new Leased(call, listener, null));
     }
 
-    /** How many more Confirms of a branch it takes without a slot. */
-    public int freeInBatch(String branchName) {
-        Semaphore places = batchPlaces.get(branchName);
+    /** How many more calls of an operation it takes without a slot. */
+    public int freeInBatch(String branchName, Operation operation) {
+        Semaphore places = batchPlaces.get(new Hello.BranchOperation(branchName, operation));
         return places != null && isLive() ? places.availablePermits() : 0;
     }
 
-    /** Sends a Confirm without a slot. Returns false if the branch has no place for it. */
-    public boolean giveToBatch(String branchName, Call confirm, CallListener listener) {
-        Semaphore places = batchPlaces.get(branchName);
+    /** Sends a call without a slot. Returns false if its operation has no place for it. */
+    public boolean giveToBatch(String branchName, Call call, CallListener listener) {
+        Semaphore places = batchPlaces.get(new Hello.BranchOperation(branchName, call.operation()));
         if (places == null || !places.tryAcquire()) {
             return false;
         }
-        enqueue(new Leased(confirm, listener, places));
+        enqueue(new Leased(call, listener, places));
         return true;
     }
 
@@ -221,7 +222,7 @@ public final class WorkerSession implements StreamObserver<WorkerFrame> {
             return false;
         }
         // One batch fills while another one runs.
-        batchPlaces = hello.confirmBatches().entrySet().stream()
+        batchPlaces = hello.batchSizes().entrySet().stream()
                 .collect(Collectors.toUnmodifiableMap(Map.Entry::getKey, batch -> new Semaphore(2 * batch.getValue())));
         if (!authorize()) {
             return false;

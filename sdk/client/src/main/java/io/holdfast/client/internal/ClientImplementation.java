@@ -25,7 +25,8 @@ public final class ClientImplementation implements Implementation<Holdfast, Tran
 
     @Override
     public @Nullable TransactionContext currentContext() {
-        return Scope.current();
+        Scope scope = Scope.current();
+        return scope == null ? null : scope.forApplication();
     }
 
     @Override

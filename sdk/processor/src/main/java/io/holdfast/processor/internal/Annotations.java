@@ -18,6 +18,7 @@ final class Annotations {
 
     static final String BRANCH = "io.holdfast.api.Branch";
     static final String TRY = "io.holdfast.api.Try";
+    static final String ACTION = "io.holdfast.api.Action";
     static final String GLOBAL_TRANSACTION = "io.holdfast.api.GlobalTransaction";
     static final String ASYNC = "org.springframework.scheduling.annotation.Async";
 

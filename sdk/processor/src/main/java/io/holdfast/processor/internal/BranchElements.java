@@ -33,9 +33,11 @@ final class BranchElements {
 
     private static MethodDeclaration<ExecutableElement> method(ExecutableElement method, String[] rejections) {
         AnnotationMirror tryAnnotation = Annotations.find(method, Annotations.TRY);
+        AnnotationMirror actionAnnotation = Annotations.find(method, Annotations.ACTION);
         return new MethodDeclaration<>(method, method.getSimpleName().toString(), Roles.declaredBy(method),
                 method.getModifiers().contains(Modifier.ABSTRACT),
                 tryAnnotation != null && "true".equals(Annotations.member(tryAnnotation, "xa")),
+                actionAnnotation != null && "true".equals(Annotations.member(actionAnnotation, "batch")),
                 method.getParameters().stream().map(parameter -> valueType(parameter.asType())).toList(),
                 method.getParameters().stream().map(parameter -> parameter.getSimpleName().toString()).toList(),
                 valueType(method.getReturnType()),

@@ -8,10 +8,12 @@ import io.holdfast.client.Holdfast;
 import io.holdfast.fence.Fence;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.List;
+import java.util.function.IntConsumer;
 import javax.sql.DataSource;
 
-/** The proxies of an order's two branches. */
-public record Branches(Stock stock, Money money) {
+/** The Trys of an order's two branches. */
+public record Branches(IntConsumer stock, IntConsumer money) {
     /** Reserves an item. */
     @Branch("stock")
     public interface Stock {
@@ -40,18 +42,18 @@ public record Branches(Stock stock, Money money) {
 
     /** Implements both branches in this process. */
     static Branches local(Holdfast holdfast, DataSource pool) {
-        return new Branches(holdfast.register(Stock.class, new Warehouse(pool), Fence.local(pool)),
-                holdfast.register(Money.class, new Bank(pool), Fence.local(pool)));
+        return new Branches(holdfast.register(Stock.class, new Warehouse(pool), Fence.local(pool))::reserve,
+                holdfast.register(Money.class, new Bank(pool), Fence.local(pool))::reserve);
     }
 
     static Branches remote(Holdfast holdfast) {
-        return new Branches(holdfast.branch(Stock.class), holdfast.branch(Money.class));
+        return new Branches(holdfast.branch(Stock.class)::reserve, holdfast.branch(Money.class)::reserve);
     }
 
     void reserve(Table table, int id) {
         switch (table) {
-            case STOCK -> stock.reserve(id);
-            case MONEY -> money.reserve(id);
+            case STOCK -> stock.accept(id);
+            case MONEY -> money.accept(id);
         }
     }
 
@@ -71,6 +73,14 @@ public record Branches(Stock stock, Money money) {
 
         public void confirm(Integer id) {
             run(table::confirm, id);
+        }
+
+        public void confirm(List<Integer> ids) {
+            try (Connection connection = database.getConnection()) {
+                table.confirmAll(connection, ids);
+            } catch (SQLException e) {
+                throw new IllegalStateException(e);
+            }
         }
 
         public void cancel(Integer id) {

@@ -10,14 +10,12 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.HashMap;
 import java.util.Map;
 
 /** A connection pool and a client that place orders. Thread-safe, with one thread per caller number. */
 final class Shop implements AutoCloseable {
     private static final int POOL_SIZE = 16;
     private static final int SLOTS = 8;
-    private static final int CONFIRM_BATCH = 32;
     private static final int RESPONSE_MILLIS = 60_000;
 
     private final HikariDataSource pool = new HikariDataSource();
@@ -32,28 +30,17 @@ final class Shop implements AutoCloseable {
         this.role = role;
         pool.setJdbcUrl(databaseUrl);
         pool.setMaximumPoolSize(POOL_SIZE);
-        holdfast = ClientRuntime.connect(settings(role, serverPort));
+        holdfast = ClientRuntime.connect(
+                Map.of("holdfast.server", "http://127.0.0.1:" + serverPort, "holdfast.slots", Integer.toString(SLOTS)));
         branches = switch (role) {
-            case LOCAL, BATCHED -> Branches.local(holdfast, pool);
+            case LOCAL -> Branches.local(holdfast, pool);
+            case BATCHED -> BatchedBranches.local(holdfast, pool);
             case RELAYING, JOINING -> Branches.remote(holdfast);
         };
         listener = JoinedService.serve(holdfast, branches);
         service = new PerCaller<>(role == Role.JOINING ? OrderLoad.MAX_CALLERS : 0,
                 () -> new KeepAlive(new InetSocketAddress(InetAddress.getLoopbackAddress(), servicePort),
                         RESPONSE_MILLIS));
-    }
-
-    private static Map<String, String> settings(Role role, int serverPort) {
-        Map<String, String> settings = new HashMap<>();
-        settings.put("holdfast.server", "http://127.0.0.1:" + serverPort);
-        settings.put("holdfast.slots", Integer.toString(SLOTS));
-        if (role == Role.BATCHED) {
-            for (Table table : Table.values()) {
-                settings.put("holdfast.branches." + table.sqlName() + ".confirm-batch",
-                        Integer.toString(CONFIRM_BATCH));
-            }
-        }
-        return settings;
     }
 
     /** Where this shop accepts joined requests. */

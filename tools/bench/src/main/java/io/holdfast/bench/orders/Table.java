@@ -6,6 +6,9 @@ import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -22,6 +25,7 @@ enum Table {
     private final String reserve = "update " + sqlName
             + " set free = free - 1, held = held + 1 where id = ? and free > 0";
     private final String confirm = "update " + sqlName + " set held = held - 1, used = used + 1 where id = ?";
+    private final String confirmSeveral = "update " + sqlName + " set held = held - ?, used = used + ? where id = ?";
     private final String cancel = "update " + sqlName + " set held = held - 1, free = free + 1 where id = ?";
 
     /** One of the statements of a table. */
@@ -46,6 +50,21 @@ enum Table {
 
     void confirm(Connection connection, int id) throws SQLException {
         update(connection, confirm, id);
+    }
+
+    /** Updates each row once, in the order of the ids and in one round trip. */
+    void confirmAll(Connection connection, List<Integer> ids) throws SQLException {
+        SortedMap<Integer, Integer> units = new TreeMap<>();
+        ids.forEach(id -> units.merge(id, 1, Integer::sum));
+        try (PreparedStatement statement = connection.prepareStatement(confirmSeveral)) {
+            for (Map.Entry<Integer, Integer> row : units.entrySet()) {
+                statement.setInt(1, row.getValue());
+                statement.setInt(2, row.getValue());
+                statement.setInt(3, row.getKey());
+                statement.addBatch();
+            }
+            statement.executeBatch();
+        }
     }
 
     void cancel(Connection connection, int id) throws SQLException {

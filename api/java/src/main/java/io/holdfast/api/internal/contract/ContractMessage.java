@@ -15,6 +15,11 @@ public enum ContractMessage {
     C08("%s receives the %s of %s (%s). Declare it as: void %s(%s);"),
     C08_SEVERAL("%s receives the arguments of %s, so it needs the same parameter types and names in the same order."
             + " Declare it as: void %s(%s);"),
+    C08_LIST(
+            "%s receives the arguments of %s, which has several. For a batch, replace them with one record that has the"
+                    + " same components. Otherwise declare it as: void %s(%s);"),
+    C08_BATCH("%s is a batch action, so it needs one List parameter and no result. Declare it as:"
+            + " void %1$s(List<Request> requests);"),
     C09("%s returns %s, but an action is complete when it returns. Return void, or the value itself"),
     C10("%s returns %s, but the reservation must be complete when the method returns. Return the value itself"),
     C10_SUSPEND("%s is a suspending function, but its work must be complete when it returns. Remove suspend"),

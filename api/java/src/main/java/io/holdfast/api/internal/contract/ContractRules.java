@@ -4,8 +4,10 @@ import io.holdfast.api.internal.Durations;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -27,13 +29,17 @@ public final class ContractRules<M> {
         RUNTIME
     }
 
-    /** @param entryPoint the Try or action; null if its signature is too defective to check its payloads */
-    public record Result<M>(List<Violation<M>> violations, @Nullable M entryPoint) {}
+    /**
+     * @param entryPoint the Try or action; null if its signature is too defective to check its payloads
+     * @param batched    the operations whose method serves several calls at once
+     */
+    public record Result<M>(List<Violation<M>> violations, @Nullable M entryPoint, Set<Role> batched) {}
 
     private final BranchDeclaration<M> branch;
     private final boolean isStrict;
     private final Map<Role, MethodDeclaration<M>> operations = new EnumMap<>(Role.class);
     private final List<Violation<M>> violations = new ArrayList<>();
+    private final Set<Role> batched = EnumSet.noneOf(Role.class);
     private @Nullable M entryPoint;
 
     private ContractRules(BranchDeclaration<M> branch, Level level) {
@@ -50,7 +56,7 @@ public final class ContractRules<M> {
         } else {
             rules.report(ContractMessage.C01, branch.simpleName());
         }
-        return new Result<>(List.copyOf(rules.violations), rules.entryPoint);
+        return new Result<>(List.copyOf(rules.violations), rules.entryPoint, Set.copyOf(rules.batched));
     }
 
     public static boolean isBranchName(String name) {
@@ -156,6 +162,12 @@ public final class ContractRules<M> {
         if (action.result().wrapper() == ValueType.Wrapper.ASYNCHRONOUS) {
             report(action, ContractMessage.C09, action.name(), action.result().displayName());
         }
+        if (action.isBatch()) {
+            if (action.hasSeveralParameters() || !action.argument().isList() || !action.result().isVoid()) {
+                report(action, ContractMessage.C08_BATCH, action.name());
+            }
+            batched.add(Role.ACTION);
+        }
         checkSecondPhase(action, Role.COMPENSATE, ContractMessage.C06);
     }
 
@@ -179,9 +191,15 @@ public final class ContractRules<M> {
         }
         if (receivesSeveral) {
             if (!method.hasSameParameters(first)) {
-                report(method, ContractMessage.C08_SEVERAL, role.annotation(), first.name(), method.name(),
+                report(method, role != Role.COMPENSATE && method.parameters().size() == 1 && method.argument().isList()
+                        ? ContractMessage.C08_LIST
+                        : ContractMessage.C08_SEVERAL, role.annotation(), first.name(), method.name(),
                         first.parameterList());
             }
+            return;
+        }
+        if (role != Role.COMPENSATE && !method.hasSeveralParameters() && method.argument().isListOf(payload)) {
+            batched.add(role);
             return;
         }
         boolean matches = !method.hasSeveralParameters() && method.argument().isSamePayload(payload);

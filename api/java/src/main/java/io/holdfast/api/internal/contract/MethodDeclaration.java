@@ -10,10 +10,12 @@ import org.jspecify.annotations.Nullable;
  *
  * @param source            the element or reflected method
  * @param role              null if the method has no operation annotation
+ * @param isBatch           whether it has {@code @Action(batch = true)}
  * @param checkedExceptions those that the branch does not declare as rejections
  */
 public record MethodDeclaration<M>(M source, String name, @Nullable Role role, boolean isAbstract, boolean isXa,
-        List<ValueType> parameters, List<String> parameterNames, ValueType result, List<String> checkedExceptions) {
+        boolean isBatch, List<ValueType> parameters, List<String> parameterNames, ValueType result,
+        List<String> checkedExceptions) {
 
     ValueType argument() {
         return parameters.isEmpty() ? ValueType.VOID : parameters.get(0);

@@ -1,5 +1,6 @@
 package io.holdfast.api.internal.contract;
 
+import java.util.Map;
 import java.util.stream.Stream;
 
 /**
@@ -11,6 +12,11 @@ import java.util.stream.Stream;
 public record ValueType(String qualifiedName, String displayName, Wrapper wrapper) {
 
     static final ValueType VOID = new ValueType("void", "void", Wrapper.NONE);
+
+    private static final String LIST = "java.util.List";
+    private static final Map<String, String> BOXES = Map.of("int", "java.lang.Integer", "long", "java.lang.Long",
+            "short", "java.lang.Short", "byte", "java.lang.Byte", "char", "java.lang.Character", "float",
+            "java.lang.Float", "double", "java.lang.Double", "boolean", "java.lang.Boolean");
 
     /** Whether the type stands for a value that may not exist. */
     public enum Wrapper {
@@ -39,7 +45,20 @@ public record ValueType(String qualifiedName, String displayName, Wrapper wrappe
 
     /** Ignores wildcards, because Kotlin adds them to parameter types but not to return types. */
     boolean isSamePayload(ValueType other) {
-        return qualifiedName.replace("? extends ", "").equals(other.qualifiedName.replace("? extends ", ""));
+        return withoutWildcards().equals(other.withoutWildcards());
+    }
+
+    boolean isList() {
+        return hasRawType(LIST);
+    }
+
+    boolean isListOf(ValueType element) {
+        String name = element.withoutWildcards();
+        return withoutWildcards().equals(LIST + "<" + BOXES.getOrDefault(name, name) + ">");
+    }
+
+    private String withoutWildcards() {
+        return qualifiedName.replace("? extends ", "");
     }
 
     String asParameter(String name) {

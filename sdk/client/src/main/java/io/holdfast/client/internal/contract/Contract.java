@@ -3,7 +3,6 @@ package io.holdfast.client.internal.contract;
 import io.holdfast.api.Branch;
 import io.holdfast.api.Operation;
 import io.holdfast.api.Try;
-import io.holdfast.api.internal.Durations;
 import io.holdfast.api.internal.contract.ContractRules;
 import io.holdfast.client.OutcomeListener;
 import io.holdfast.client.internal.link.Link;
@@ -12,9 +11,11 @@ import io.holdfast.client.internal.payload.Payloads;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,10 +23,11 @@ import org.jspecify.annotations.Nullable;
  *
  * @param timeout    the limit of one call
  * @param operations the method of each operation
+ * @param batched    the operations whose method takes a list, and serves several calls at once
  * @param rejections the exceptions with which its Try or action rejects a call
  */
 public record Contract(Class<?> type, String name, Duration timeout, Map<Operation, Method> operations,
-        Rejections rejections) {
+        Set<Operation> batched, Rejections rejections) {
 
     /** The interfaces that are looked at once. Contracts are few and live as long as the application. */
     private static final ClassValue<Contract> KNOWN = new ClassValue<>() {
@@ -51,7 +53,7 @@ public record Contract(Class<?> type, String name, Duration timeout, Map<Operati
                     + "\"; allowed: 1 to 64 characters of a-z 0-9 . -, starting with a letter");
         }
         return new Contract(OutcomeListener.class, name, Link.DEFAULT_CALL_TIMEOUT,
-                Map.of(Operation.ACTION, OutcomeListener.class.getMethods()[0]), Rejections.NONE);
+                Map.of(Operation.ACTION, OutcomeListener.class.getMethods()[0]), Set.of(), Rejections.NONE);
     }
 
     /** Whether an interface is a contract. */
@@ -64,9 +66,7 @@ public record Contract(Class<?> type, String name, Duration timeout, Map<Operati
         if (mark == null) {
             throw new IllegalArgumentException(type.getSimpleName() + " has no @Branch");
         }
-        Map<Operation, Method> operations = ReflectedBranch.operations(type, mark);
-        return new Contract(type, mark.value(), Durations.parse("timeout", mark.timeout()), operations,
-                new Rejections(List.of(mark.rejectOn())));
+        return ReflectedBranch.read(type, mark);
     }
 
     /** Whether it is a branch of a Saga. */
@@ -107,6 +107,35 @@ public record Contract(Class<?> type, String name, Duration timeout, Map<Operati
     /** @throws IllegalArgumentException if the result of the Try or action does not survive serialization */
     public byte[] result(@Nullable Object value) {
         return Payloads.snapshot(value, forward().getGenericReturnType()).json();
+    }
+
+    /** Whether the method of an operation has one list element for each call. The payload of a batch action is a list itself. */
+    public boolean takesListOfPayloads(Operation operation) {
+        return operation != Operation.ACTION && batched.contains(operation);
+    }
+
+    /** @throws IllegalArgumentException if the payload does not fit the parameters */
+    public @Nullable Object[] arguments(Operation operation, byte[] payload) {
+        return takesListOfPayloads(operation)
+                ? arguments(operation, List.of(payload))
+                : Arguments.read(method(operation), payload);
+    }
+
+    /** The only argument of a {@link #batched} operation, for several calls. */
+    public @Nullable Object[] arguments(Operation operation, List<byte[]> payloads) {
+        Method method = method(operation);
+        List<@Nullable Object> elements = new ArrayList<>();
+        for (byte[] payload : payloads) {
+            if (takesListOfPayloads(operation)) {
+                elements.add(Arguments.readElement(method, payload));
+            } else {
+                @Nullable
+                Object[] own = Arguments.read(method, payload);
+                Arguments.requireRepeatable(method, payload, own);
+                elements.addAll((List<?>) Objects.requireNonNull(own[0], "the payload is null"));
+            }
+        }
+        return new Object[]{elements};
     }
 
     /** Calls a method, and throws what it throws. */

@@ -1,8 +1,10 @@
 package io.holdfast.client.internal.contract;
 
+import io.holdfast.api.Action;
 import io.holdfast.api.Branch;
 import io.holdfast.api.Operation;
 import io.holdfast.api.Try;
+import io.holdfast.api.internal.Durations;
 import io.holdfast.api.internal.contract.BranchDeclaration;
 import io.holdfast.api.internal.contract.ContractRules;
 import io.holdfast.api.internal.contract.MethodDeclaration;
@@ -17,6 +19,7 @@ import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -27,11 +30,12 @@ final class ReflectedBranch {
     }
 
     /** @throws IllegalArgumentException for the first violated rule */
-    static Map<Operation, Method> operations(Class<?> type, Branch branch) {
+    static Contract read(Class<?> type, Branch branch) {
         List<MethodDeclaration<Method>> methods = methods(type);
         BranchDeclaration<Method> declaration = new BranchDeclaration<>(type.getSimpleName(), type.isInterface(),
                 type.getTypeParameters().length > 0, branch.value(), branch.timeout(), methods);
-        List<Violation<Method>> violations = ContractRules.check(declaration, ContractRules.Level.RUNTIME).violations();
+        ContractRules.Result<Method> checked = ContractRules.check(declaration, ContractRules.Level.RUNTIME);
+        List<Violation<Method>> violations = checked.violations();
         if (!violations.isEmpty()) {
             throw new IllegalArgumentException(violations.get(0).text() + " (" + type.getName() + ")");
         }
@@ -44,7 +48,9 @@ final class ReflectedBranch {
                 operations.put(operation(role), method.source());
             }
         }
-        return Map.copyOf(operations);
+        return new Contract(type, branch.value(), Durations.parse("timeout", branch.timeout()), Map.copyOf(operations),
+                checked.batched().stream().map(ReflectedBranch::operation).collect(Collectors.toUnmodifiableSet()),
+                new Rejections(List.of(branch.rejectOn())));
     }
 
     /** Omits static methods, and default methods such as bridges that repeat the annotation of an abstract one. */
@@ -60,9 +66,10 @@ final class ReflectedBranch {
     /** Leaves out checked exceptions and asynchronous result types, which the runtime level tolerates. */
     private static MethodDeclaration<Method> method(Method method) {
         Try tryAnnotation = method.getAnnotation(Try.class);
+        Action actionAnnotation = method.getAnnotation(Action.class);
         return new MethodDeclaration<>(method, method.getName(), role(method),
                 Modifier.isAbstract(method.getModifiers()),
-                tryAnnotation != null && tryAnnotation.xa(),
+                tryAnnotation != null && tryAnnotation.xa(), actionAnnotation != null && actionAnnotation.batch(),
                 Stream.of(method.getGenericParameterTypes()).map(type -> valueType(type, ValueType.Wrapper.NONE))
                         .toList(),
                 Stream.of(method.getParameters()).map(Parameter::getName).toList(),

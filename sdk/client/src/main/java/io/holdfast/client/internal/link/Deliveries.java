@@ -26,7 +26,7 @@ public interface Deliveries {
         return false;
     }
 
-    /** Reports a Confirm that has committed together with others, instead of {@link #deliver}. */
-    default void committedInBatch(BranchRequest confirm, Duration took) {
+    /** Reports a call that has committed together with others, instead of {@link #deliver}. */
+    default void committedInBatch(BranchRequest request, Duration took) {
     }
 }

@@ -32,8 +32,8 @@ public interface Participant {
         return Link.DEFAULT_CALL_TIMEOUT;
     }
 
-    /** Null if each Confirm has its own transaction. */
-    default @Nullable ConfirmBatches confirmBatches() {
+    /** Null if each call of this operation has its own transaction. */
+    default @Nullable Batches batches(Operation operation) {
         return null;
     }
 

@@ -92,8 +92,8 @@ public final class Watchers {
             }
 
             @Override
-            public void committedInBatch(BranchRequest confirm, Duration took) {
-                all.forEach(watcher -> watcher.answered(branch, confirm.operation(), Watcher.Answer.DONE, took));
+            public void committedInBatch(BranchRequest request, Duration took) {
+                all.forEach(watcher -> watcher.answered(branch, request.operation(), Watcher.Answer.DONE, took));
             }
 
             @Override

@@ -1,6 +1,7 @@
 package io.holdfast.client.internal.participant;
 
 import io.holdfast.api.Operation;
+import io.holdfast.client.TransactionContext;
 import io.holdfast.client.internal.contract.Rejections;
 import io.holdfast.client.internal.framework.Surroundings;
 import io.holdfast.client.internal.link.BranchRequest;
@@ -46,6 +47,7 @@ public final class BranchScope extends Scope implements TenantScope, TracedScope
     private final String origin;
     /** Of a Confirm in a batch: the scope that has opened the shared transaction. */
     private volatile @Nullable BranchScope batch;
+    private volatile boolean servesSeveralCalls;
     private volatile boolean hasGivenKey;
     private volatile boolean hasSentAny;
     private boolean isReplayOrdered;
@@ -161,6 +163,23 @@ public final class BranchScope extends Scope implements TenantScope, TracedScope
         return scope;
     }
 
+    /** Declares that the method receives the payloads of several transactions, so nothing may be derived from this one's gid. */
+    void serveSeveralCalls() {
+        servesSeveralCalls = true;
+    }
+
+    /** Fails the batch, even if the method catches the exception. Its calls are then delivered singly. */
+    IllegalStateException endBatch(String cause) {
+        IllegalStateException end = new IllegalStateException("the method " + cause + ", so its calls run singly");
+        failWith(end);
+        return end;
+    }
+
+    @Override
+    public TransactionContext forApplication() {
+        return servesSeveralCalls ? new BatchContext(this) : this;
+    }
+
     /** The scope that has opened the database transaction of this one. */
     public BranchScope opener() {
         return Objects.requireNonNullElse(batch, this);
@@ -189,6 +208,9 @@ public final class BranchScope extends Scope implements TenantScope, TracedScope
     }
 
     private Position next(String content) {
+        if (servesSeveralCalls) {
+            throw endBatch("sends a message or starts a transaction");
+        }
         int number = positions.take(content);
         return new Position(derived(number), () -> positions.release(content, number));
     }

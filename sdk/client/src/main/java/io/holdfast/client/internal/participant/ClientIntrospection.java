@@ -1,5 +1,6 @@
 package io.holdfast.client.internal.participant;
 
+import io.holdfast.api.Operation;
 import io.holdfast.api.internal.BranchAddress;
 import io.holdfast.client.internal.contract.Contract;
 import io.holdfast.client.internal.link.BranchRequest;
@@ -77,13 +78,21 @@ public final class ClientIntrospection implements Introspection {
     /** Services with different client versions compare the hash, so its input must not change. */
     static ContractSummary summarize(Contract contract) {
         Stream<String> operations = contract.operations().entrySet().stream()
-                .map(operation -> operation.getKey().wireName() + signature(operation.getValue())).sorted();
+                .map(operation -> operation.getKey().wireName() + signature(contract, operation.getKey())).sorted();
         return new ContractSummary(contract.name(),
                 Digests.hex(operations.collect(Collectors.joining("\n")), HASH_CHARS),
                 isDeprecated(contract.type()) || isDeprecated(contract.forward()));
     }
 
-    private static String signature(Method method) {
+    private static String signature(Contract contract, Operation operation) {
+        Method method = contract.method(operation);
+        if (contract.takesListOfPayloads(operation)) {
+            // Callers cannot tell it from a method that takes one payload.
+            Method tryIt = contract.forward();
+            return List.of(PayloadStructure.of(operation == Operation.CONFIRM && contract.returnsHold()
+                    ? tryIt.getGenericReturnType()
+                    : tryIt.getGenericParameterTypes()[0])) + PayloadStructure.of(void.class);
+        }
         // Several parameters are matched by name, so their order is irrelevant.
         return Stream.of(method.getParameters())
                 .map(parameter -> (method.getParameterCount() > 1 ? parameter.getName() + ":" : "")

@@ -1,66 +1,95 @@
 package io.holdfast.client.internal.participant;
 
 import io.holdfast.api.Operation;
+import io.holdfast.client.internal.link.Batches;
 import io.holdfast.client.internal.link.BranchRequest;
-import io.holdfast.client.internal.link.ConfirmBatches;
-import io.holdfast.client.internal.link.Deliveries;
 import io.holdfast.client.internal.outcome.Reasons;
 import io.holdfast.client.internal.settings.ConfirmBatchSizes;
 import io.holdfast.client.internal.thread.BranchTenant;
 import io.holdfast.fence.internal.local.BatchFence;
+import io.holdfast.fence.internal.local.UnexpectedRowsException;
 import io.holdfast.fence.internal.sdk.Fences;
+import io.holdfast.fence.internal.state.Call;
 import java.lang.reflect.Method;
 import java.time.Duration;
+import java.util.EnumMap;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
-/** Decides whether the Confirms of a participant run in batches. Thread-safe. */
-final class FencedBatches implements ConfirmBatches {
+/** The batches of one operation of a participant. Thread-safe. */
+final class FencedBatches implements Batches {
 
     private static final Logger LOG = LoggerFactory.getLogger(FencedBatches.class);
-    /** Batches that fail slowly, as in a deadlock, waste about a tenth of the time at most. */
+    /** For a method that takes a list. */
+    private static final int DEFAULT_SIZE = 64;
+    /** Batches that fail waste about a tenth of the time at most. */
     private static final int PAUSE_FACTOR = 10;
-    private static final long MIN_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long MAX_PAUSE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     /** The address includes the route. */
     private record Group(String address, @Nullable String tenant) {}
 
     private final Offer offer;
-    private final ParticipantAdvice advice;
-    private final Deliveries deliveries;
-    private final BatchFence fence;
     private final int size;
+    private final Function<List<BranchRequest>, Batch> form;
     private final AtomicBoolean hasPaused = new AtomicBoolean();
     private volatile long pausedUntilNanos = System.nanoTime();
 
-    /** @throws IllegalArgumentException if the Confirms of this participant can never share a transaction */
-    FencedBatches(Offer offer, ParticipantAdvice advice, Deliveries deliveries, int size) {
+    private FencedBatches(Offer offer, int size, Function<List<BranchRequest>, Batch> form) {
         this.offer = offer;
-        this.advice = advice;
-        this.deliveries = deliveries;
         this.size = size;
-        BatchFence local = BatchFence.of(Fences.protocolOf(offer.access().fence()));
-        Method confirm = offer.contract().operations().get(Operation.CONFIRM);
-        if (local == null) {
-            throw refusal("it requires the fence local, not " + offer.access().fenceKind());
-        }
-        if (confirm == null) {
-            throw refusal("the branch has no Confirm");
-        }
-        if (!local.usesPlainJdbc() && (!local.isManaged() || advice.equals(ParticipantAdvice.NONE))) {
-            throw refusal("the fence has custom Transactions, whose sessions and callbacks the Confirms would share");
-        }
-        advice.useInBatches(confirm);
-        fence = local;
+        this.form = form;
     }
 
-    private IllegalArgumentException refusal(String reason) {
+    /**
+     * A method that takes a list needs the local fence for batches. With any other, each list stands for one call.
+     *
+     * @param confirmBatch the setting {@code confirm-batch}
+     * @throws IllegalArgumentException if that exceeds 1, but the Confirms can never share a transaction
+     */
+    static Map<Operation, Batches> of(Offer offer, int confirmBatch) {
+        BatchFence fence = BatchFence.of(Fences.protocolOf(offer.access().fence()));
+        Map<Operation, Batches> all = new EnumMap<>(Operation.class);
+        for (Operation operation : offer.contract().batched()) {
+            // Each action records its own route.
+            if (fence != null && (operation != Operation.ACTION || !offer.access().isRouted())) {
+                all.put(operation, new FencedBatches(offer,
+                        operation == Operation.CONFIRM && confirmBatch > 1 ? confirmBatch : DEFAULT_SIZE,
+                        calls -> new ListBatch(offer, fence, calls)));
+            }
+        }
+        if (confirmBatch > 1 && !all.containsKey(Operation.CONFIRM)) {
+            all.put(Operation.CONFIRM, confirmsInTurn(offer, fence, confirmBatch));
+        }
+        return all;
+    }
+
+    private static Batches confirmsInTurn(Offer offer, @Nullable BatchFence fence, int size) {
+        Method confirm = offer.contract().operations().get(Operation.CONFIRM);
+        if (fence == null) {
+            throw refusal(offer, size, "it requires the fence local, not " + offer.access().fenceKind());
+        }
+        if (confirm == null) {
+            throw refusal(offer, size, "the branch has no Confirm");
+        }
+        if (!fence.usesPlainJdbc() && (!fence.isManaged() || offer.advice().equals(ParticipantAdvice.NONE))) {
+            throw refusal(offer, size,
+                    "the fence has custom Transactions, whose sessions and callbacks the Confirms would share");
+        }
+        offer.advice().useInBatches(confirm);
+        return new FencedBatches(offer, size, calls -> new ConfirmLoop(offer, fence, calls));
+    }
+
+    private static IllegalArgumentException refusal(Offer offer, int size, String reason) {
         return new IllegalArgumentException(
                 ConfirmBatchSizes.key(offer.branch()) + "=" + size + " is not allowed: " + reason + "; allowed: 1");
     }
@@ -71,8 +100,8 @@ final class FencedBatches implements ConfirmBatches {
     }
 
     @Override
-    public Object groupOf(BranchRequest confirm) {
-        return new Group(confirm.address(), BranchTenant.of(confirm.gid(), confirm.branchId()));
+    public Object groupOf(BranchRequest call) {
+        return new Group(call.address(), BranchTenant.of(call.gid(), call.branchId()));
     }
 
     @Override
@@ -81,27 +110,40 @@ final class FencedBatches implements ConfirmBatches {
     }
 
     @Override
-    public int confirm(List<BranchRequest> confirms) {
+    public Set<BranchRequest> run(List<BranchRequest> calls) {
         long beganNanos = System.nanoTime();
+        Map<Call, BranchRequest> distinct = new LinkedHashMap<>();
+        calls.forEach(call -> distinct.putIfAbsent(Batch.callOf(call), call));
         try {
-            int committed = new ConfirmBatch(offer, advice, fence, confirms).run();
-            Duration took = Duration.ofNanos(System.nanoTime() - beganNanos);
-            confirms.subList(0, committed).forEach(confirm -> deliveries.committedInBatch(confirm, took));
-            if (committed == 1) {
-                pause(0, "a Confirm uses JPA, MyBatis, another connection, a callback, a message or other state of its transaction");
+            List<BranchRequest> committed;
+            try {
+                committed = commit(List.copyOf(distinct.values()));
+            } catch (UnexpectedRowsException e) {
+                distinct.keySet().retainAll(e.expected());
+                committed = distinct.size() < 2 ? List.of() : commit(List.copyOf(distinct.values()));
             }
-            return committed;
+            Duration took = Duration.ofNanos(System.nanoTime() - beganNanos);
+            committed.forEach(call -> offer.deliveries().committedInBatch(call, took));
+            if (committed.size() == 1 && distinct.size() > 1) {
+                pause(calls, beganNanos, "a Confirm uses JPA, MyBatis, a callback or a message");
+            }
+            return Set.copyOf(committed);
         } catch (Throwable e) {
-            // An Error too. The single delivery reports it for the Confirm that it belongs to.
-            pause(System.nanoTime() - beganNanos, Reasons.withDatabaseError(e));
-            return 0;
+            // An Error too. The single delivery reports it for the call that it belongs to.
+            pause(calls, beganNanos, Reasons.withDatabaseError(e));
+            return Set.of();
         }
     }
 
-    private void pause(long wastedNanos, String reason) {
-        pausedUntilNanos = System.nanoTime()
-                + Math.max(MIN_PAUSE_NANOS, Math.min(MAX_PAUSE_NANOS, PAUSE_FACTOR * wastedNanos));
-        LOG.atLevel(hasPaused.getAndSet(true) ? Level.DEBUG : Level.INFO)
-                .log("Branch {} runs its Confirms singly for a while: {}", offer.branch(), reason);
+    private List<BranchRequest> commit(List<BranchRequest> calls) throws Exception {
+        return calls.subList(0, form.apply(calls).run());
+    }
+
+    private void pause(List<BranchRequest> calls, long beganNanos, String reason) {
+        long now = System.nanoTime();
+        pausedUntilNanos = now + Math.min(MAX_PAUSE_NANOS, PAUSE_FACTOR * (now - beganNanos));
+        LOG.atLevel(hasPaused.getAndSet(true) ? Level.DEBUG : Level.INFO).log(
+                "Branch {} runs its {} calls singly for a while: {}", offer.branch(),
+                calls.get(0).operation().wireName(), reason);
     }
 }

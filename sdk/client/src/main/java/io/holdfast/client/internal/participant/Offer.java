@@ -9,8 +9,8 @@ import io.holdfast.client.Outcome;
 import io.holdfast.client.internal.contract.Contract;
 import io.holdfast.client.internal.framework.Surroundings;
 import io.holdfast.client.internal.link.Answer;
+import io.holdfast.client.internal.link.Batches;
 import io.holdfast.client.internal.link.BranchRequest;
-import io.holdfast.client.internal.link.ConfirmBatches;
 import io.holdfast.client.internal.link.Deliveries;
 import io.holdfast.client.internal.link.Link;
 import io.holdfast.client.internal.link.Participant;
@@ -35,6 +35,7 @@ import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -63,7 +64,7 @@ public final class Offer implements Participant {
     private final ExpiredActions expiredActions;
     /** Null if the fence opens no transaction that a wait commits, or the participant may have effects outside it. */
     private final @Nullable EmptyWaits emptyWaits;
-    private final @Nullable ConfirmBatches confirmBatches;
+    private final Map<Operation, Batches> batches;
 
     public Offer(Contract contract, Object participant, ParticipantAdvice advice, Fence fence, FenceAccess access,
             Deliveries deliveries, Link link, Tracing tracing, Duration timeout, int confirmBatch,
@@ -92,12 +93,12 @@ public final class Offer implements Participant {
         this.emptyWaits = fence.skipsUndoOfFailure() && !contract.isXa() && !advice.mayUseOtherSystems()
                 ? new EmptyWaits(fence)
                 : null;
-        this.confirmBatches = confirmBatch > 1 ? new FencedBatches(this, advice, deliveries, confirmBatch) : null;
+        this.batches = FencedBatches.of(this, confirmBatch);
     }
 
     @Override
-    public @Nullable ConfirmBatches confirmBatches() {
-        return confirmBatches;
+    public @Nullable Batches batches(Operation operation) {
+        return batches.get(operation);
     }
 
     @Override
@@ -128,6 +129,10 @@ public final class Offer implements Participant {
     @Override
     public Duration timeout() {
         return timeout;
+    }
+
+    ParticipantAdvice advice() {
+        return advice;
     }
 
     Surroundings surroundings() {
@@ -184,7 +189,7 @@ public final class Offer implements Participant {
 
     @Override
     public Answer call(BranchRequest request) {
-        try (TraceScope trace = tracing.delivery(spanType(request), branch(), request)) {
+        try (TraceScope trace = trace(request)) {
             return trace.answered(handle(withOwnTimeout(request), trace));
         }
     }
@@ -200,6 +205,10 @@ public final class Offer implements Participant {
         }
         return new BranchRequest(request.gid(), request.branchId(), request.operation(), request.address(),
                 request.payload(), timeout, request.trace(), request.isMessage());
+    }
+
+    TraceScope trace(BranchRequest request) {
+        return tracing.delivery(spanType(request), branch(), request);
     }
 
     private Tracing.Type spanType(BranchRequest request) {
@@ -399,6 +408,14 @@ public final class Offer implements Participant {
         return invoke(request, null, gate);
     }
 
+    /** Invokes a batched operation once for several calls. */
+    @Nullable
+    Object invoke(List<BranchRequest> calls, ParticipantAdvice.Gate gate) throws Exception {
+        Operation operation = calls.get(0).operation();
+        return advice.invoke(participant, contract.method(operation),
+                contract.arguments(operation, calls.stream().map(BranchRequest::payload).toList()), gate);
+    }
+
     @SuppressWarnings("NullAway") // it does not infer the type of the lambda
     private @Nullable Object invoke(BranchRequest request, @Nullable List<?> shared, ParticipantAdvice.Gate gate)
             throws Exception {
@@ -408,7 +425,7 @@ public final class Offer implements Participant {
             return gate.pass(() -> contract.method(request.operation()));
         }
         @Nullable
-        Object[] copies = Arguments.read(method, request.payload());
+        Object[] copies = contract.arguments(request.operation(), request.payload());
         @Nullable
         Object[] arguments = shared == null ? copies : shared.toArray();
         if (method.equals(contract.forward()) && !isWorkflow()) {
@@ -417,7 +434,8 @@ public final class Offer implements Participant {
         AtomicBoolean hasPassed = new AtomicBoolean();
         return advice.invoke(participant, method, arguments, remainder -> {
             // A rollback does not restore the argument that a retry by advice passes again.
-            if (hasPassed.getAndSet(true) && !Arguments.areUnmodified(method, request.payload(), arguments)) {
+            if (hasPassed.getAndSet(true) && !Arguments.areUnmodified(arguments,
+                    contract.arguments(request.operation(), request.payload()))) {
                 throw new IllegalStateException(method.getName() + " of branch " + branch() + " modified its"
                         + " payload and then failed, so advice cannot retry it with the same object. Modify a"
                         + " copy instead");

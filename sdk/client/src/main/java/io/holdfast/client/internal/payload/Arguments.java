@@ -83,9 +83,7 @@ public final class Arguments {
         @Nullable
         Object[] arguments = new Object[parameters.length];
         if (parameters.length == 1) {
-            JavaType type = typeOf(parameters[0]);
-            arguments[0] = Payloads.read(payload, type);
-            MissingFields.requireNotNested(payload, type);
+            arguments[0] = readWhole(payload, typeOf(parameters[0]));
             return arguments;
         }
         List<byte[]> parts = split(method, payload);
@@ -95,6 +93,17 @@ public final class Arguments {
             arguments[i] = Arguments.<@Nullable Object>naming(parameter, () -> readPart(part, typeOf(parameter)));
         }
         return arguments;
+    }
+
+    /** Reads one element of the list that a method takes. */
+    public static @Nullable Object readElement(Method method, byte[] payload) {
+        return readWhole(payload, typeOf(method.getParameters()[0]).getContentType());
+    }
+
+    private static @Nullable Object readWhole(byte[] payload, JavaType type) {
+        Object value = Payloads.read(payload, type);
+        MissingFields.requireNotNested(payload, type);
+        return value;
     }
 
     private static @Nullable Object readPart(byte[] json, JavaType type) {
@@ -112,9 +121,9 @@ public final class Arguments {
         }
     }
 
-    /** Whether the arguments still have the content of their payload. */
-    public static boolean areUnmodified(Method method, byte[] payload, @Nullable Object[] arguments) {
-        return PayloadComparison.lostIn(arguments, read(method, payload)) == null;
+    /** Whether the arguments still equal those that their payload yields. */
+    public static boolean areUnmodified(@Nullable Object[] arguments, @Nullable Object[] fresh) {
+        return PayloadComparison.lostIn(arguments, fresh) == null;
     }
 
     private static JavaType typeOf(Parameter parameter) {

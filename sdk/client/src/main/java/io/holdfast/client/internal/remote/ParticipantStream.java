@@ -9,8 +9,8 @@ import io.holdfast.api.internal.KindHeader;
 import io.holdfast.api.internal.Lease;
 import io.holdfast.api.internal.Pings;
 import io.holdfast.client.internal.link.Answer;
+import io.holdfast.client.internal.link.Batches;
 import io.holdfast.client.internal.link.BranchRequest;
-import io.holdfast.client.internal.link.ConfirmBatches;
 import io.holdfast.client.internal.link.Participant;
 import io.holdfast.client.internal.link.TraceContext;
 import io.holdfast.rpc.v1.InstanceReport;
@@ -70,7 +70,7 @@ final class ParticipantStream {
     private final @Nullable StreamDiagnostics diagnostics;
     private final ExecutorService callers;
     private final ScheduledExecutorService loop;
-    /** Shared by the branches that batch their Confirms. */
+    /** Shared by the operations that run in batches. */
     private final Semaphore extraThreads;
     private final CountDownLatch ended = new CountDownLatch(1);
     private @Nullable Connection connection;
@@ -137,10 +137,11 @@ final class ParticipantStream {
         WorkerHello.Builder hello = WorkerHello.newBuilder().setName(settings.name()).setService(settings.name())
                 .setSlots(settings.slots()).setClientVersion(ClientVersion.CURRENT);
         for (Participant participant : participants.values()) {
-            ConfirmBatches batches = participant.confirmBatches();
             hello.addBranches(OfferedBranch.newBuilder().setName(participant.branch()).setFence(participant.fence())
                     .setImplementation(participant.implementation())
-                    .setConfirmBatch(batches == null ? 0 : batches.size()));
+                    .setConfirmBatch(batchSize(participant, Operation.CONFIRM))
+                    .setCancelBatch(batchSize(participant, Operation.CANCEL))
+                    .setActionBatch(batchSize(participant, Operation.ACTION)));
         }
         Connection next = new Connection();
         connection = next;
@@ -148,6 +149,11 @@ final class ParticipantStream {
         WorkersGrpc.newStub(node.channel()).withExecutor(Runnable::run).work(next);
         next.send(WorkerFrame.newBuilder().setHello(hello).build());
         next.ping();
+    }
+
+    private static int batchSize(Participant participant, Operation operation) {
+        Batches batches = participant.batches(operation);
+        return batches == null ? 0 : batches.size();
     }
 
     private void retry(String why) {
@@ -174,7 +180,7 @@ final class ParticipantStream {
         }
     }
 
-    /** Each call gets a thread, unless it is a Confirm that joins a batch. */
+    /** Each call gets a thread, unless it joins a batch. */
     private void begin(Connection from, List<WorkerCall> calls) {
         for (WorkerCall call : calls) {
             Participant participant = participant(call);
@@ -182,25 +188,26 @@ final class ParticipantStream {
                 run(from, call);
             }
         }
-        from.confirms.values().forEach(ConfirmQueue::dispatch);
+        from.queues.values().forEach(BatchQueue::dispatch);
     }
 
     private void run(Connection from, WorkerCall call) {
         Lease lease = from.lease;
         if (from.mayBegin(lease)) {
             try {
-                callers.execute(
-                        () -> respond(from, call, lease.isValid(System.nanoTime()) ? result(call) : handedBack()));
+                callers.execute(() -> {
+                    from.add(call, lease.isValid(System.nanoTime()) ? result(call) : handedBack());
+                    // On busy processors, other calls end first and share the frame. On idle ones, this returns at once.
+                    Thread.yield();
+                    from.flush();
+                });
                 return;
             } catch (RejectedExecutionException e) {
                 // It is closing.
             }
         }
-        respond(from, call, handedBack());
-    }
-
-    private static void respond(Connection to, WorkerCall call, WorkerResult.Builder result) {
-        to.answer(List.of(result.setCallId(call.getCallId()).build()));
+        from.add(call, handedBack());
+        from.flush();
     }
 
     private static WorkerResult.Builder handedBack() {
@@ -276,8 +283,8 @@ final class ParticipantStream {
         return unknown(((Answer.Failed) answer).why());
     }
 
-    private record QueuedConfirm(Connection from, long id, BranchRequest request,
-            Lease lease) implements ConfirmQueue.Call {
+    private record QueuedCall(Connection from, long id, BranchRequest request,
+            Lease lease) implements BatchQueue.Call {
 
         @Override
         public boolean mayBegin() {
@@ -299,8 +306,8 @@ final class ParticipantStream {
         private volatile @Nullable ClientCallStreamObserver<WorkerFrame> to;
         /** Used only while a frame is received. Each call keeps the lease with which it arrived. */
         private Lease lease = Lease.NONE;
-        /** By branch. Used only while a frame is received. */
-        private final Map<String, ConfirmQueue> confirms = new HashMap<>();
+        /** Used only while a frame is received. */
+        private final Map<Batches, BatchQueue> queues = new HashMap<>();
         private int leaseMillis;
         private int pingMillis = DEFAULT_PING_MILLIS;
         private volatile long heardNanos = System.nanoTime();
@@ -343,15 +350,16 @@ final class ParticipantStream {
             return !leaving && onArrival.isValid(System.nanoTime());
         }
 
-        /** Returns false unless the call is a Confirm of a branch that batches them. */
+        /** Returns false unless the participant runs this operation in batches. */
         private boolean queueForBatch(Participant participant, WorkerCall call) {
-            ConfirmBatches batches = participant.confirmBatches();
-            if (batches == null || operation(call) != Operation.CONFIRM) {
+            Operation operation = operation(call);
+            Batches batches = operation == null ? null : participant.batches(operation);
+            if (operation == null || batches == null) {
                 return false;
             }
-            confirms.computeIfAbsent(participant.branch(),
-                    branch -> new ConfirmQueue(participant, batches, extraThreads, callers, loop, this::flush))
-                    .add(new QueuedConfirm(this, call.getCallId(), request(call, Operation.CONFIRM), lease));
+            queues.computeIfAbsent(batches,
+                    key -> new BatchQueue(participant, batches, extraThreads, callers, loop, this::flush))
+                    .add(new QueuedCall(this, call.getCallId(), request(call, operation), lease));
             return true;
         }
 
@@ -392,10 +400,9 @@ final class ParticipantStream {
             }
         }
 
-        /** Answers that are there at the same time share a frame. Called by any thread. */
-        private void answer(List<WorkerResult> some) {
-            results.addAll(some);
-            flush();
+        /** Results that are there at the next {@link #flush} share a frame. Called by any thread. */
+        private void add(WorkerCall call, WorkerResult.Builder result) {
+            results.add(result.setCallId(call.getCallId()).build());
         }
 
         private void send(WorkerFrame frame) {

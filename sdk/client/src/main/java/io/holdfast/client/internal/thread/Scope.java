@@ -84,6 +84,11 @@ public abstract class Scope implements TransactionContext {
         return BranchTenant.of(gid(), branch());
     }
 
+    /** What {@link TransactionContext#current} returns. */
+    public TransactionContext forApplication() {
+        return this;
+    }
+
     /** Whether it belongs to a call of a participant. */
     public boolean isBranch() {
         return false;

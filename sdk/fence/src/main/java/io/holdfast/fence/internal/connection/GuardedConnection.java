@@ -80,7 +80,6 @@ public class GuardedConnection implements InvocationHandler {
     /** Sees each new SQL text before the driver gets it. */
     protected void accept(String sql) throws SQLException {
         requireSameDatabase(sql);
-        BatchTransaction.beforeStatement(sql);
         CommittingStatements.refuse(connection, sql);
     }
 

@@ -93,7 +93,7 @@ public final class WatchedConnection implements InvocationHandler {
                 }
             }
             case "prepareStatement" -> transaction.beforeStatement(String.valueOf(first));
-            case "createStatement", "clearWarnings", "hashCode", "toString" -> {
+            case "createStatement", "createArrayOf", "clearWarnings", "hashCode", "toString" -> {
                 // These run no SQL.
             }
             default -> {

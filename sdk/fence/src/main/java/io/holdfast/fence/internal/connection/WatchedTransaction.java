@@ -2,6 +2,7 @@ package io.holdfast.fence.internal.connection;
 
 import io.holdfast.api.Operation;
 import io.holdfast.fence.internal.dialect.SynchronousCommit;
+import io.holdfast.fence.internal.jdbc.Sql;
 import io.holdfast.fence.internal.state.BranchState;
 import io.holdfast.fence.internal.state.Call;
 import io.holdfast.fence.internal.state.Transition;
@@ -27,7 +28,8 @@ public final class WatchedTransaction {
     private static final Pattern QUERY_OR_DML = Pattern.compile(
             "(?i)(?:[\\s(]++|--[^\\n\\r]*+|/\\*[^*/]*+\\*/)*+(?:select|update|insert|delete|with|merge|values)\\b");
 
-    private record FinalRow(PostgresFenceTable table, Call call, BranchState state) {}
+    /** @param reopen changes the row, or the rows of a batch, to {@code running}; returns whether it has found them */
+    private record FinalRow(String table, BranchState state, Sql.Use<Boolean> reopen) {}
 
     private final Connection pooled;
     private boolean isAvailable = true;
@@ -57,18 +59,25 @@ public final class WatchedTransaction {
             if (!table.insertIfAbsent(connection, call, Objects.requireNonNull(transition.next()), nowMillis)) {
                 return table.begin(connection, call, true, nowMillis);
             }
-        } else if (call.operation() == Operation.CONFIRM && table.confirm(connection, call, nowMillis)) {
+        } else if (call.operation() == Operation.CONFIRM && table.confirmIfTried(connection, call, nowMillis)) {
             transition = Transition.of(Operation.CONFIRM, BranchState.TRIED);
         } else {
             return table.begin(connection, call, true, nowMillis);
         }
-        unverified = new FinalRow(table, call, Objects.requireNonNull(transition.next()));
+        BranchState state = Objects.requireNonNull(transition.next());
+        hasWritten(table.table(), state,
+                same -> table.replace(same, call, state, BranchState.RUNNING, System.currentTimeMillis()));
         return transition;
     }
 
+    /** Called when the fence has written a final state with its first statement. */
+    public void hasWritten(String table, BranchState state, Sql.Use<Boolean> reopen) {
+        isAvailable = false;
+        unverified = new FinalRow(table, state, reopen);
+    }
+
     /** As {@link BranchRows#complete}, without a statement if the row is known to have that state. */
-    public boolean complete(BranchRows rows, Connection connection, Call call, BranchState next, long nowMillis)
-            throws SQLException {
+    public boolean complete(BranchState next, Connection connection, Sql.Use<Boolean> write) throws SQLException {
         if (unverified != null && unverified.state() == next && DriverState.of(pooled) == DriverState.OPEN) {
             unverified = null;
             hasSkippedWrite = true;
@@ -78,12 +87,12 @@ public final class WatchedTransaction {
         if (failure != null) {
             throw failure;
         }
-        return !isRowLost && rows.complete(connection, call, next, nowMillis);
+        return !isRowLost && write.with(connection);
     }
 
     void beforeStatement(String sql) throws SQLException {
         if (isAvailable && !isPlain(sql)
-                || unverified != null && (!isPlain(sql) || sql.contains(unverified.table().table()))) {
+                || unverified != null && (!isPlain(sql) || sql.contains(unverified.table()))) {
             escape();
         }
     }
@@ -106,8 +115,7 @@ public final class WatchedTransaction {
         }
         try {
             // In a new transaction, a row with the final state would be that of a duplicate call.
-            isRowLost = DriverState.of(pooled) == DriverState.IDLE || !row.table().replace(pooled, row.call(),
-                    row.state(), BranchState.RUNNING, System.currentTimeMillis());
+            isRowLost = DriverState.of(pooled) == DriverState.IDLE || !row.reopen().with(pooled);
         } catch (SQLException e) {
             if (DriverState.of(pooled) != DriverState.FAILED && !pooled.isClosed()) {
                 throw e;

@@ -72,10 +72,12 @@ public final class TransactionalFence extends InDatabase<BranchRows> implements 
             BranchState next = result.ongoing() == null
                     ? Objects.requireNonNull(transition.next())
                     : Transition.ongoing(call.operation());
+            CommitVerification.Completion completion = same -> rows.complete(same, call, next,
+                    System.currentTimeMillis());
             CommitVerification.beforeCommit(transactions, connection, call,
-                    same -> watched != null && rows instanceof PostgresFenceTable table
-                            ? watched.complete(table, same, call, next, System.currentTimeMillis())
-                            : rows.complete(same, call, next, System.currentTimeMillis()));
+                    watched != null && rows instanceof PostgresFenceTable
+                            ? same -> watched.complete(next, same, completion::complete)
+                            : completion);
             return result;
         });
         if (committed.ongoing() != null) {

@@ -23,6 +23,7 @@ public final class PostgresFenceTable extends FenceTable {
     private final String createSql;
     private final String upsertSql;
     private final String insertIfAbsentSql;
+    private final String confirmIfTriedSql;
     private final Map<BranchState, String> completeSql = new EnumMap<>(BranchState.class);
 
     PostgresFenceTable(String table) {
@@ -38,6 +39,10 @@ public final class PostgresFenceTable extends FenceTable {
                     + SynchronousCommit.EXPRESSION);
         }
         insertIfAbsentSql = insertSql + " on conflict (gid, branch_id) do nothing";
+        // The expression keeps the planner from the index by age.
+        confirmIfTriedSql = "update " + table + " set state = '" + BranchState.CONFIRMED.column()
+                + "', changed_at_millis = ? where gid = ? and branch_id = ? and state || '' = '"
+                + BranchState.TRIED.column() + "' and met < " + MET_OF_INTENT;
         createSql = createSql(table);
     }
 
@@ -106,5 +111,10 @@ public final class PostgresFenceTable extends FenceTable {
     public boolean insertIfAbsent(Connection connection, Call call, BranchState state, long nowMillis)
             throws SQLException {
         return Sql.update(connection, insertIfAbsentSql, values(call, state, nowMillis)) == 1;
+    }
+
+    /** As {@link #confirm}, without {@link SynchronousCommit}. */
+    public boolean confirmIfTried(Connection connection, Call call, long nowMillis) throws SQLException {
+        return Sql.update(connection, confirmIfTriedSql, nowMillis, call.gid(), call.branchId()) == 1;
     }
 }

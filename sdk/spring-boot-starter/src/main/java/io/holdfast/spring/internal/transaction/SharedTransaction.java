@@ -1,17 +1,13 @@
 package io.holdfast.spring.internal.transaction;
 
-import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.transaction.support.ResourceHolder;
-import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
-/** Finds out whether a Confirm has left anything in the transaction of its batch that the next one must not share. Belongs to one transaction. */
-public final class SharedTransaction implements TransactionSynchronization {
-
-    private boolean wasSuspended;
+/** Finds out whether a Confirm has left anything in the transaction of its batch that the next one must not share. */
+public final class SharedTransaction {
 
     private SharedTransaction() {
     }
@@ -21,30 +17,14 @@ public final class SharedTransaction implements TransactionSynchronization {
         if (!TransactionSynchronizationManager.isSynchronizationActive()) {
             return () -> false;
         }
-        List<TransactionSynchronization> callbacks = TransactionSynchronizationManager.getSynchronizations();
-        for (TransactionSynchronization callback : callbacks) {
-            if (callback instanceof SharedTransaction shared) {
-                return shared.unchanged(callbacks.size());
-            }
-        }
-        SharedTransaction shared = new SharedTransaction();
-        TransactionSynchronizationManager.registerSynchronization(shared);
-        return shared.unchanged(callbacks.size() + 1);
-    }
-
-    private BooleanSupplier unchanged(int callbacks) {
+        int callbacks = TransactionSynchronizationManager.getSynchronizations().size();
         Map<Object, Object> resources = Map.copyOf(TransactionSynchronizationManager.getResourceMap());
-        return () -> !wasSuspended && TransactionSynchronizationManager.getSynchronizations().size() == callbacks
+        return () -> TransactionSynchronizationManager.getSynchronizations().size() == callbacks
                 && TransactionSynchronizationManager.getResourceMap().equals(resources)
                 && resources.values().stream().noneMatch(SharedTransaction::isSession);
     }
 
     private static boolean isSession(Object resource) {
         return resource instanceof ResourceHolder && !(resource instanceof ConnectionHolder);
-    }
-
-    @Override
-    public void suspend() {
-        wasSuspended = true;
     }
 }

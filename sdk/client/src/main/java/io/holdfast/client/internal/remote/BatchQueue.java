@@ -1,8 +1,8 @@
 package io.holdfast.client.internal.remote;
 
 import io.holdfast.client.internal.link.Answer;
+import io.holdfast.client.internal.link.Batches;
 import io.holdfast.client.internal.link.BranchRequest;
-import io.holdfast.client.internal.link.ConfirmBatches;
 import io.holdfast.client.internal.link.Participant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
@@ -18,16 +19,16 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Forms batches from the Confirms of one branch. A Confirm never waits for a batch to fill, only for the running batch of its group, unless
+ * Forms batches from the calls of one operation. A call never waits for a batch to fill, only for the running batch of its group, unless
  * that is slow. The node bounds the calls that wait, and each leaves when its lease ends. Thread-safe.
  */
-final class ConfirmQueue {
+final class BatchQueue {
 
     /** After this time a batch no longer delays the next one: it may wait for a lock that the next one does not need. */
     private static final long SLOW_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
     private static final long CHECK_MILLIS = 50;
 
-    /** A Confirm from a node. */
+    /** A call from a node. */
     interface Call {
 
         BranchRequest request();
@@ -48,7 +49,7 @@ final class ConfirmQueue {
     private record Job(List<Call> calls, @Nullable Object group, long beganNanos) {}
 
     private final Participant participant;
-    private final ConfirmBatches batches;
+    private final Batches batches;
     private final Semaphore extraThreads;
     private final Executor threads;
     private final ScheduledExecutorService timer;
@@ -63,7 +64,7 @@ final class ConfirmQueue {
      * @param extraThreads bounds the jobs beyond the first, because these calls do not count against the slots
      * @param flush sends the results
      */
-    ConfirmQueue(Participant participant, ConfirmBatches batches, Semaphore extraThreads, Executor threads,
+    BatchQueue(Participant participant, Batches batches, Semaphore extraThreads, Executor threads,
             ScheduledExecutorService timer, Runnable flush) {
         this.participant = participant;
         this.batches = batches;
@@ -106,16 +107,23 @@ final class ConfirmQueue {
 
     private void run(Job job) {
         List<Call> calls = new ArrayList<>(job.calls);
-        calls.removeIf(ConfirmQueue::handBackIfLate);
+        calls.removeIf(BatchQueue::handBackIfLate);
         if (calls.size() < 2) {
             calls.forEach(call -> call.end(participant.call(call.request())));
             return;
         }
-        int committed = batches.confirm(calls.stream().map(Call::request).toList());
-        calls.subList(0, committed).forEach(call -> call.end(new Answer.Done(false, null)));
-        synchronized (this) {
-            singles.addAll(calls.subList(committed, calls.size()));
+        Set<BranchRequest> committed = batches.run(calls.stream().map(Call::request).toList());
+        for (Call call : calls) {
+            if (committed.contains(call.request())) {
+                call.end(new Answer.Done(false, null));
+            } else {
+                addSingle(call);
+            }
         }
+    }
+
+    private synchronized void addSingle(Call call) {
+        singles.add(call);
     }
 
     private static boolean handBackIfLate(Call call) {
@@ -182,7 +190,7 @@ final class ConfirmQueue {
         synchronized (this) {
             isCheckScheduled = false;
             waiting.removeIf(one -> handBackIfLate(one.call));
-            singles.removeIf(ConfirmQueue::handBackIfLate);
+            singles.removeIf(BatchQueue::handBackIfLate);
         }
         dispatch();
     }

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.api.Operation;
 import io.holdfast.client.internal.link.Answer;
+import io.holdfast.client.internal.link.Batches;
 import io.holdfast.client.internal.link.BranchRequest;
-import io.holdfast.client.internal.link.ConfirmBatches;
 import io.holdfast.client.internal.link.Participant;
 import java.time.Duration;
 import java.util.List;
@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** The first letter of a gid is its group. The test runs the jobs itself. */
 @Timeout(30)
-class ConfirmQueueTest {
+class BatchQueueTest {
 
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
     private final BlockingQueue<Runnable> jobs = new LinkedBlockingQueue<>();
@@ -32,7 +32,7 @@ class ConfirmQueueTest {
     private final List<String> runs = new CopyOnWriteArrayList<>();
     private final Set<String> expired = ConcurrentHashMap.newKeySet();
     private final Semaphore extraThreads = new Semaphore(0);
-    private final ConfirmQueue queue = new ConfirmQueue(new Stock(), new Stock(), extraThreads, jobs::add, timer,
+    private final BatchQueue queue = new BatchQueue(new Stock(), new Stock(), extraThreads, jobs::add, timer,
             () -> {
             });
 
@@ -75,10 +75,12 @@ class ConfirmQueueTest {
 
     private void receive(String... gids) {
         for (String gid : gids) {
-            queue.add(new ConfirmQueue.Call() {
+            BranchRequest request = new BranchRequest(gid, "1", Operation.CONFIRM, "", new byte[0],
+                    Duration.ofSeconds(1));
+            queue.add(new BatchQueue.Call() {
                 @Override
                 public BranchRequest request() {
-                    return new BranchRequest(gid, "1", Operation.CONFIRM, "", new byte[0], Duration.ofSeconds(1));
+                    return request;
                 }
 
                 @Override
@@ -97,7 +99,7 @@ class ConfirmQueueTest {
         queue.dispatch();
     }
 
-    private final class Stock implements Participant, ConfirmBatches {
+    private final class Stock implements Participant, Batches {
         @Override
         public String branch() {
             return "stock";
@@ -125,13 +127,13 @@ class ConfirmQueueTest {
         }
 
         @Override
-        public int confirm(List<BranchRequest> confirms) {
+        public Set<BranchRequest> run(List<BranchRequest> confirms) {
             runs.add(confirms.stream().map(BranchRequest::gid).toList().toString());
             if (confirms.get(0).gid().equals("x1")) {
                 expired.add("x2");
-                return 0;
+                return Set.of();
             }
-            return confirms.size();
+            return Set.copyOf(confirms);
         }
     }
 }
