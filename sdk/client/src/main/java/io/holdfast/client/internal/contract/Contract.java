@@ -115,10 +115,10 @@ public record Contract(Class<?> type, String name, Duration timeout, Map<Operati
     }
 
     /** @throws IllegalArgumentException if the payload does not fit the parameters */
-    public @Nullable Object[] arguments(Operation operation, byte[] payload) {
+    public @Nullable Object[] arguments(Operation operation, byte[] payload, Arguments.Reader reader) {
         return takesListOfPayloads(operation)
                 ? arguments(operation, List.of(payload))
-                : Arguments.read(method(operation), payload);
+                : Arguments.read(method(operation), payload, reader);
     }
 
     /** The only argument of a {@link #batched} operation, for several calls. */
@@ -129,10 +129,8 @@ public record Contract(Class<?> type, String name, Duration timeout, Map<Operati
             if (takesListOfPayloads(operation)) {
                 elements.add(Arguments.readElement(method, payload));
             } else {
-                @Nullable
-                Object[] own = Arguments.read(method, payload);
-                Arguments.requireRepeatable(method, payload, own);
-                elements.addAll((List<?>) Objects.requireNonNull(own[0], "the payload is null"));
+                Object own = Arguments.read(method, payload, Arguments.Reader.FIRST)[0];
+                elements.addAll((List<?>) Objects.requireNonNull(own, "the payload is null"));
             }
         }
         return new Object[]{elements};

@@ -46,7 +46,8 @@ abstract sealed class Batch permits ListBatch, ConfirmLoop {
         FenceAccess access = offer.access();
         access.inScope(shared,
                 () -> invokeOnce(chain,
-                        (Callable<@Nullable Object> method) -> access.onRoute(opener, shared, () -> passage.with(method))));
+                        (Callable<@Nullable Object> method) -> access.onRoute(opener, shared,
+                                () -> passage.with(method))));
     }
 
     /** A retry by advice is left to the single deliveries, where it affects only the call that has failed. */

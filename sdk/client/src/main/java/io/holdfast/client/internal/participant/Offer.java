@@ -425,17 +425,15 @@ public final class Offer implements Participant {
             return gate.pass(() -> contract.method(request.operation()));
         }
         @Nullable
-        Object[] copies = contract.arguments(request.operation(), request.payload());
+        Object[] copies = contract.arguments(request.operation(), request.payload(),
+                method.equals(contract.forward()) && !isWorkflow() ? Arguments.Reader.FIRST : Arguments.Reader.LATER);
         @Nullable
         Object[] arguments = shared == null ? copies : shared.toArray();
-        if (method.equals(contract.forward()) && !isWorkflow()) {
-            Arguments.requireRepeatable(method, request.payload(), copies);
-        }
         AtomicBoolean hasPassed = new AtomicBoolean();
         return advice.invoke(participant, method, arguments, remainder -> {
             // A rollback does not restore the argument that a retry by advice passes again.
             if (hasPassed.getAndSet(true) && !Arguments.areUnmodified(arguments,
-                    contract.arguments(request.operation(), request.payload()))) {
+                    contract.arguments(request.operation(), request.payload(), Arguments.Reader.LATER))) {
                 throw new IllegalStateException(method.getName() + " of branch " + branch() + " modified its"
                         + " payload and then failed, so advice cannot retry it with the same object. Modify a"
                         + " copy instead");

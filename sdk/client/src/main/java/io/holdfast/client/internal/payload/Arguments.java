@@ -29,6 +29,13 @@ import tools.jackson.databind.JavaType;
  */
 public final class Arguments {
 
+    /** Who reads a payload. */
+    public enum Reader {
+        /** A Try or action. {@link Payloads#requireRepeatable} applies, because its Cancel or Compensate reads the payload again. */
+        FIRST,
+        LATER
+    }
+
     private Arguments() {
     }
 
@@ -78,47 +85,49 @@ public final class Arguments {
     }
 
     /** @throws IllegalArgumentException if the payload does not fit the parameters */
-    public static @Nullable Object[] read(Method method, byte[] payload) {
+    public static @Nullable Object[] read(Method method, byte[] payload, Reader reader) {
         Parameter[] parameters = method.getParameters();
         @Nullable
         Object[] arguments = new Object[parameters.length];
         if (parameters.length == 1) {
-            arguments[0] = readWhole(payload, typeOf(parameters[0]));
+            arguments[0] = readWhole(payload, typeOf(parameters[0]), reader);
             return arguments;
         }
         List<byte[]> parts = split(method, payload);
         for (int i = 0; i < parameters.length; i++) {
             Parameter parameter = parameters[i];
             byte[] part = parts.get(i);
-            arguments[i] = Arguments.<@Nullable Object>naming(parameter, () -> readPart(part, typeOf(parameter)));
+            arguments[i] = Arguments.<@Nullable Object>naming(parameter,
+                    () -> readPart(part, typeOf(parameter), reader));
         }
         return arguments;
     }
 
-    /** Reads one element of the list that a method takes. */
+    /** Reads one element of the list that a Confirm or Cancel takes. */
     public static @Nullable Object readElement(Method method, byte[] payload) {
-        return readWhole(payload, typeOf(method.getParameters()[0]).getContentType());
+        return readWhole(payload, typeOf(method.getParameters()[0]).getContentType(), Reader.LATER);
     }
 
-    private static @Nullable Object readWhole(byte[] payload, JavaType type) {
-        Object value = Payloads.read(payload, type);
-        MissingFields.requireNotNested(payload, type);
-        return value;
+    private static @Nullable Object readWhole(byte[] payload, JavaType type, Reader reader) {
+        Payloads.Reading reading = Payloads.reading(payload, type);
+        if (!reading.isExact()) {
+            MissingFields.requireNotNested(payload, type);
+        }
+        return repeatable(reading, payload, type, reader);
     }
 
-    private static @Nullable Object readPart(byte[] json, JavaType type) {
+    private static @Nullable Object readPart(byte[] json, JavaType type, Reader reader) {
         if (type.isPrimitive() && Set.of("null", "\"\"").contains(new String(json, UTF_8))) {
             throw new IllegalArgumentException("the payload has no value for this " + type.toCanonical());
         }
-        return Payloads.read(json, type);
+        return repeatable(Payloads.reading(json, type), json, type, reader);
     }
 
-    /** Applies {@link Payloads#requireRepeatable} to the arguments that {@link #read} has returned. */
-    public static void requireRepeatable(Method method, byte[] payload, @Nullable Object[] arguments) {
-        List<byte[]> parts = split(method, payload);
-        for (int i = 0; i < arguments.length; i++) {
-            Payloads.requireRepeatable(parts.get(i), typeOf(method.getParameters()[i]), arguments[i]);
+    private static @Nullable Object repeatable(Payloads.Reading reading, byte[] json, JavaType type, Reader reader) {
+        if (reader == Reader.FIRST && !reading.isExact()) {
+            Payloads.requireRepeatable(json, type, reading.value());
         }
+        return reading.value();
     }
 
     /** Whether the arguments still equal those that their payload yields. */

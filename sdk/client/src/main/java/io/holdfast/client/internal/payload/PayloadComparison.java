@@ -270,6 +270,10 @@ public final class PayloadComparison {
     }
 
     private @Nullable Difference compareUnordered(Collection<?> items, Set<?> copy) {
+        // The copy usually keeps the order. A search for elements without equals takes quadratic time.
+        if (compareInOrder(items, copy) == null) {
+            return null;
+        }
         Map<@Nullable Object, @Nullable Object> byEquality = new HashMap<>();
         copy.forEach(item -> byEquality.put(item, item));
         for (Object item : items) {

@@ -224,21 +224,29 @@ public final class Payloads {
 
     /** @throws IllegalArgumentException if the text does not fit the type */
     public static @Nullable Object read(byte[] payload, JavaType type) {
-        if (payload.length == 0) {
-            return null;
+        return reading(payload, type).value();
+    }
+
+    /** @param isExact whether the value is known to yield the same JSON again, so that no field was dropped or added */
+    record Reading(@Nullable Object value, boolean isExact) {}
+
+    /** As {@link #read}. */
+    static Reading reading(byte[] payload, JavaType type) {
+        Object value = payload.length == 0 ? null : readFields(payload, type);
+        if (value == null || payload[0] != '{' && payload[0] != '[') {
+            return new Reading(value, false);
         }
-        Object value = readFields(payload, type);
         try {
             // A copy, because a getter may fill a cache.
-            if (value != null && (payload[0] == '{' || payload[0] == '[')
-                    && !Arrays.equals(payload, JSON.writeValueAsBytes(JSON.readValue(payload, type)))) {
-                MissingFields.requireNoneBehindGetter(JSON.readTree(payload),
-                        tree -> tree(ALL_GETTERS_JSON.writeValueAsBytes(JSON.treeToValue(tree, type))), type);
+            if (Arrays.equals(payload, JSON.writeValueAsBytes(JSON.readValue(payload, type)))) {
+                return new Reading(value, true);
             }
+            MissingFields.requireNoneBehindGetter(JSON.readTree(payload),
+                    tree -> tree(ALL_GETTERS_JSON.writeValueAsBytes(JSON.treeToValue(tree, type))), type);
         } catch (JacksonException cannotBeWritten) {
             MissingFields.requireNoFailedGetter(cannotBeWritten, JSON.readTree(payload), type);
         }
-        return value;
+        return new Reading(value, false);
     }
 
     private static @Nullable Object readFields(byte[] payload, JavaType type) {

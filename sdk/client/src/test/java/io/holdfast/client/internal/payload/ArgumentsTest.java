@@ -69,7 +69,8 @@ class ArgumentsTest {
     }
 
     private static List<@Nullable Object> read(String method, String json) {
-        return Arrays.asList(Arguments.read(method(method), json.replace('\'', '"').getBytes(UTF_8)));
+        return Arrays.asList(
+                Arguments.read(method(method), json.replace('\'', '"').getBytes(UTF_8), Arguments.Reader.LATER));
     }
 
     @Test

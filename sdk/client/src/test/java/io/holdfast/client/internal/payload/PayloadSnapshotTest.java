@@ -48,6 +48,7 @@ import java.util.TreeSet;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** A payload arrives as it was at the call, or is refused by the name of a field. */
 class PayloadSnapshotTest {
@@ -260,6 +261,27 @@ class PayloadSnapshotTest {
         assertThat(Payloads.snapshot(lines, Delegating.class).value()).isEqualTo(List.of(100));
         lines.discount = 30;
         assertRefused(lines, Delegating.class, "Delegating.discount");
+    }
+
+    /** Has no equals. */
+    public static final class Seat {
+        public int number;
+    }
+
+    record Hall(Set<Seat> seats) {}
+
+    @Test
+    @Timeout(value = 20, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void aLargeSetOfObjectsWithoutEqualsIsNotComparedInPairs() {
+        Hall hall = new Hall(new HashSet<>());
+        for (int number = 0; number < 50_000; number++) {
+            Seat seat = new Seat();
+            seat.number = number;
+            hall.seats().add(seat);
+        }
+
+        assertThat(Payloads.snapshot(hall, Hall.class).value()).isInstanceOfSatisfying(Hall.class,
+                copy -> assertThat(copy.seats()).hasSize(50_000));
     }
 
     record Wallets(Set<String> names) {}
