@@ -1,6 +1,7 @@
 package holdfast
 
 import (
+	"bytes"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -121,6 +122,12 @@ func tryOperation[Tx, T, R any](name string, view txView[Tx], method func(contex
 			return nil, err
 		}
 		encoded, encodeErr := encode("the result of "+name, result, maxResultBytes)
+		if encodeErr != nil && reflect.TypeFor[T]() == reflect.TypeFor[R]() {
+			// Without a result, the caller and Confirm use the payload, whose limit is higher.
+			if whole, _ := json.Marshal(result); bytes.Equal(whole, body) {
+				return []byte{}, err
+			}
+		}
 		if encodeErr != nil {
 			return nil, encodeErr
 		}

@@ -66,6 +66,10 @@ func (r receiver) dispatch(ctx context.Context, address string, c call) (answer,
 
 func workerResult(done answer, err error) *rpc.WorkerResult {
 	if err == nil {
+		if len(done.result) == 0 {
+			// A Java caller would read an empty result as null.
+			done.result = nil
+		}
 		return &rpc.WorkerResult{Result: &rpc.WorkerResult_Success{Success: &rpc.WorkerSuccess{AlreadyDone: done.wasDone, Result: done.result}}}
 	}
 	if errors.Is(err, errLeaseEnded) {

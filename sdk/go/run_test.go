@@ -305,3 +305,33 @@ func TestATryCanMakeFurtherReservations(t *testing.T) {
 		equal(t, supplier.stock(), "5 0 0")
 	})
 }
+
+func TestATryMayReturnALargePayloadUnchanged(t *testing.T) {
+	s := newService(t, pgxDriver)
+	confirmed := make(chan string, 2)
+	branch := holdfast.NewBranch[string](unique("echo"))
+	branch.ServeUnfenced(s.client, echo{confirmed})
+	large := strings.Repeat("x", 100_000)
+	for _, caller := range []*holdfast.Client{s.client, newService(t, pgxDriver).client} {
+		is(t, caller.Run(t.Context(), func(ctx context.Context) error {
+			returned, err := branch.Try(ctx, large)
+			if err == nil && returned != large {
+				t.Errorf("the Try has returned %d bytes", len(returned))
+			}
+			return err
+		}), nil)
+		equal(t, <-confirmed == large, true)
+	}
+}
+
+type echo struct {
+	confirmed chan<- string
+}
+
+func (echo) Try(_ context.Context, text string) (string, error) { return text, nil }
+func (echo) Cancel(context.Context, string) error               { return nil }
+
+func (e echo) Confirm(_ context.Context, text string) error {
+	e.confirmed <- text
+	return nil
+}
