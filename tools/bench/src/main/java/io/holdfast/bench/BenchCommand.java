@@ -42,13 +42,13 @@ public final class BenchCommand implements Callable<Integer> {
             Map.entry("tenants", new TenantsBench()),
             Map.entry("console", new ConsoleBench()), Map.entry("restart", new RestartBench(RestartBench.ROUNDS, true)),
             Map.entry("heap", new HeapBench()), Map.entry("cluster", new ClusterBench(ClusterBench.CALLERS)),
-            Map.entry("overload", new OverloadBench(OverloadBench.SLOTS)));
+            Map.entry("failover", new FailoverBench()), Map.entry("overload", new OverloadBench(OverloadBench.SLOTS)));
 
     private static final int HTTP_PORT = 80;
 
     private final String serverMain;
 
-    @Option(names = "--only", split = ",", paramLabel = "NAME", description = "Runs only these benchmarks: orders, orders-variants, commands, group, saga, dtm-saga, tcc, signal, platform, tenants, console, restart, heap, cluster, overload.")
+    @Option(names = "--only", split = ",", paramLabel = "NAME", description = "Runs only these benchmarks: orders, orders-variants, commands, group, saga, dtm-saga, tcc, signal, platform, tenants, console, restart, heap, cluster, failover, overload.")
     private List<String> only = List.of();
 
     @Option(names = "--seconds", defaultValue = "15", paramLabel = "N", description = "Measurement time in seconds for each side of a throughput benchmark, baseline and Holdfast; the order benchmarks use two thirds of it per row"

@@ -98,6 +98,13 @@ class BenchmarksIT {
     }
 
     @Test
+    @Tag("nightly")
+    void failover() throws Exception {
+        assertThat(run(new FailoverBench())).allMatch(row -> number(row, "requests") > number(row, "failed"))
+                .extracting(BenchResult::name).containsExactly("failover-stop", "failover-kill");
+    }
+
+    @Test
     void overload() throws Exception {
         BenchResult row = only(run(new OverloadBench(2)));
         assertThat(row.baseline().value()).isPositive();
