@@ -3,6 +3,7 @@ package holdfast
 import (
 	"context"
 	"errors"
+	"log/slog"
 	"maps"
 	"runtime"
 	"slices"
@@ -17,8 +18,9 @@ const (
 	// After this time a batch no longer delays the next one: it may wait for a lock that the next one does not need.
 	slowBatch = 250 * time.Millisecond
 	// Batches that fail waste about a tenth of the time at most.
-	pauseFactor = 10
-	maxPause    = time.Minute
+	pauseFactor    = 10
+	maxPause       = time.Minute
+	reportInterval = 10 * time.Minute
 )
 
 var errLeaseEnded = errors.New("the lease of the call ended while it waited")
@@ -36,6 +38,7 @@ type batcher struct {
 	// latest has the newest unfinished batch of each tenant.
 	latest      map[string]*batch
 	pausedUntil time.Time
+	nextReport  time.Time
 }
 
 type batch struct {
@@ -142,11 +145,22 @@ func (b *batcher) run(ctx context.Context, calls map[fence.Key]call) []fence.Key
 	if err == nil {
 		return keys
 	}
-	b.endpoint.client.config.Logger.DebugContext(ctx, "A batch failed, so its calls run singly", "branch", b.endpoint.name, "error", err)
+	b.endpoint.client.config.Logger.Log(ctx, b.pause(time.Since(began)), "A batch failed, so its calls run singly",
+		"branch", b.endpoint.name, "operation", b.operation.String(), "error", err)
+	return nil
+}
+
+// pause returns the level at which to log it.
+func (b *batcher) pause(wasted time.Duration) slog.Level {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	b.pausedUntil = time.Now().Add(min(maxPause, pauseFactor*time.Since(began)))
-	return nil
+	now := time.Now()
+	b.pausedUntil = now.Add(min(maxPause, pauseFactor*wasted))
+	if now.Before(b.nextReport) {
+		return slog.LevelDebug
+	}
+	b.nextReport = now.Add(reportInterval)
+	return slog.LevelInfo
 }
 
 func (b *batcher) commit(ctx context.Context, keys []fence.Key, calls map[fence.Key]call) error {

@@ -176,6 +176,9 @@ class ListBatchesIT {
                         whatBelongsToOneCallRunsSingly(calls);
                         calls.expectSingles(seats -> office.jdbc.execute(seats.size() > 1 ? "rollback" : "select 1"));
                         ofDialect.accept(calls);
+                        if (operation == Operation.ACTION) {
+                            aPayloadFromBeforeTheBatchIsAListOfOne(calls);
+                        }
                     }
                 });
     }
@@ -190,6 +193,22 @@ class ListBatchesIT {
         assertThat(requests.stream().map(calls.participant::call).map(Answer.Done.class::isInstance))
                 .containsExactly(true, false, true);
         assertThat(calls.office.effects()).containsExactly(1, 3);
+    }
+
+    private static void aPayloadFromBeforeTheBatchIsAListOfOne(Calls calls) {
+        List<BranchRequest> requests = calls.prepare(seats -> {
+        });
+        BranchRequest earlier = withPlainFour(requests.get(0), Operation.ACTION);
+        assertThat(calls.batch(List.of(earlier, requests.get(1)))).hasSize(2);
+        assertThat(calls.participant.call(withPlainFour(requests.get(2), Operation.ACTION)))
+                .isEqualTo(new Answer.Done(false, null));
+        assertThat(calls.office.effects()).containsExactly(2, 4, 4);
+        assertThat(calls.participant.call(withPlainFour(earlier, Operation.COMPENSATE)))
+                .isEqualTo(new Answer.Done(false, null));
+    }
+
+    private static BranchRequest withPlainFour(BranchRequest of, Operation operation) {
+        return new BranchRequest(of.gid(), of.branchId(), operation, of.address(), Payloads.write(4), of.timeout());
     }
 
     private static void onlyFirstDeliveriesRun(Calls calls) {

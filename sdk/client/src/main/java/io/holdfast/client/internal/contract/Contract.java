@@ -118,7 +118,9 @@ public record Contract(Class<?> type, String name, Duration timeout, Map<Operati
     public @Nullable Object[] arguments(Operation operation, byte[] payload, Arguments.Reader reader) {
         return takesListOfPayloads(operation)
                 ? arguments(operation, List.of(payload))
-                : Arguments.read(method(operation), payload, reader);
+                : Arguments.read(method(operation),
+                        batched.contains(Operation.ACTION) ? Arguments.asList(payload) : payload,
+                        reader);
     }
 
     /** The only argument of a {@link #batched} operation, for several calls. */
@@ -129,7 +131,7 @@ public record Contract(Class<?> type, String name, Duration timeout, Map<Operati
             if (takesListOfPayloads(operation)) {
                 elements.add(Arguments.readElement(method, payload));
             } else {
-                Object own = Arguments.read(method, payload, Arguments.Reader.FIRST)[0];
+                Object own = Arguments.read(method, Arguments.asList(payload), Arguments.Reader.FIRST)[0];
                 elements.addAll((List<?>) Objects.requireNonNull(own, "the payload is null"));
             }
         }

@@ -18,7 +18,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -34,6 +33,7 @@ final class FencedBatches implements Batches {
     /** Batches that fail waste about a tenth of the time at most. */
     private static final int PAUSE_FACTOR = 10;
     private static final long MAX_PAUSE_NANOS = TimeUnit.MINUTES.toNanos(1);
+    private static final long REPORT_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(10);
 
     /** The address includes the route. */
     private record Group(String address, @Nullable String tenant) {}
@@ -41,7 +41,7 @@ final class FencedBatches implements Batches {
     private final Offer offer;
     private final int size;
     private final Function<List<BranchRequest>, Batch> form;
-    private final AtomicBoolean hasPaused = new AtomicBoolean();
+    private volatile long nextReportNanos = System.nanoTime();
     private volatile long pausedUntilNanos = System.nanoTime();
 
     private FencedBatches(Offer offer, int size, Function<List<BranchRequest>, Batch> form) {
@@ -125,7 +125,8 @@ final class FencedBatches implements Batches {
             Duration took = Duration.ofNanos(System.nanoTime() - beganNanos);
             committed.forEach(call -> offer.deliveries().committedInBatch(call, took));
             if (committed.size() == 1 && distinct.size() > 1) {
-                pause(calls, beganNanos, "a Confirm uses JPA, MyBatis, a callback or a message");
+                pause(calls, beganNanos,
+                        "the transaction manager is that of JPA, or a Confirm uses MyBatis, a callback or a message");
             }
             return Set.copyOf(committed);
         } catch (Throwable e) {
@@ -142,7 +143,11 @@ final class FencedBatches implements Batches {
     private void pause(List<BranchRequest> calls, long beganNanos, String reason) {
         long now = System.nanoTime();
         pausedUntilNanos = now + Math.min(MAX_PAUSE_NANOS, PAUSE_FACTOR * (now - beganNanos));
-        LOG.atLevel(hasPaused.getAndSet(true) ? Level.DEBUG : Level.INFO).log(
+        boolean reports = now - nextReportNanos >= 0;
+        if (reports) {
+            nextReportNanos = now + REPORT_INTERVAL_NANOS;
+        }
+        LOG.atLevel(reports ? Level.INFO : Level.DEBUG).log(
                 "Branch {} runs its {} calls singly for a while: {}", offer.branch(),
                 calls.get(0).operation().wireName(), reason);
     }

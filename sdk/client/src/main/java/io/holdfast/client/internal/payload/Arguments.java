@@ -103,6 +103,12 @@ public final class Arguments {
         return arguments;
     }
 
+    /** Turns a single value into a list of one. A batch action receives such payloads from callers that do not know of the batch. */
+    public static byte[] asList(byte[] payload) {
+        String json = new String(payload, UTF_8).strip();
+        return json.isEmpty() || json.startsWith("[") ? payload : ("[" + json + "]").getBytes(UTF_8);
+    }
+
     /** Reads one element of the list that a Confirm or Cancel takes. */
     public static @Nullable Object readElement(Method method, byte[] payload) {
         return readWhole(payload, typeOf(method.getParameters()[0]).getContentType(), Reader.LATER);
