@@ -18,7 +18,8 @@ class ReadmeResultsTest {
     void headlineResultsMatchTheRecordedOnes() throws IOException {
         Map<String, String> headlines = results("README.md", "Performance");
         assertThat(headlines).hasSize(3);
-        assertThat(results("docs/internals/performance.md", "Results")).containsAllEntriesOf(headlines);
+        assertThat(results("docs/internals/performance.md", "The same order on other products"))
+                .containsAllEntriesOf(headlines);
     }
 
     private static Map<String, String> results(String page, String heading) throws IOException {
