@@ -116,6 +116,10 @@ version: 1
 		return newServiceOn(t, pgxDriver, server, holdfast.Config{Token: token, CAFile: ca})
 	}
 	caller, shop, ctx := with(orders), with(shared), t.Context()
+	// The first TLS requests of a new server can exceed the time limit on a busy machine.
+	for _, s := range []*service{caller, shop} {
+		eventually(t, func() error { return s.client.Run(ctx, reserve(nil)) })
+	}
 	branch := shop.branch(stock{})
 	pay := shop.serve(reserve(nil, branch))
 
